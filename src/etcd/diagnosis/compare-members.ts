@@ -255,12 +255,15 @@ const linksOf = (members: readonly MemberState[]): Link[] =>
     }),
   );
 
-/** Only a member with metrics at both ends of the watch has `blindMs`. */
-export const unwatched = ({ members }: ClusterState): Judgement => ({
-  unseen: members.some(({ hasRestarted, blindMs }) => hasRestarted && blindMs !== undefined)
-    ? 'what the members do, because restarts interrupted the watch. Run again'
-    : 'what the members do, which needs metrics on their client ports and no `--quick`',
-});
+export function unwatched({ members, firstWatch }: ClusterState): Judgement {
+  const withMetrics = members.filter(({ reaches, blindMs }) => (reaches ?? blindMs) !== undefined);
+  const why = withMetrics.some(({ hasRestarted }) => hasRestarted)
+    ? 'because restarts interrupted the watch. Run again'
+    : firstWatch && withMetrics.length > 0
+      ? 'because the member list changed during the watch. Run again'
+      : 'which needs metrics on their client ports and no `--quick`';
+  return { unseen: `what the members do, ${why}` };
+}
 
 /** If the members changed, drill watched again, and keeps no counts of the first watch. */
 export const sinceChange = ({ firstWatch }: ClusterState): string =>

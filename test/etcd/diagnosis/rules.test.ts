@@ -2119,7 +2119,14 @@ test.each([
   ['reads and some watch events', 1e8, 'heavy-requests'],
 ])('a member that syncs slowly and sends many %s', (_, streamedBytes, rule) => {
   const busy = m2(
-    doing({ sentBytes: 1e9, streamedBytes, slowRequests: 40, cores: 0.18, syncs: slow }),
+    doing({
+      sentBytes: 1e9,
+      streamedBytes,
+      reads: 400,
+      slowRequests: 40,
+      cores: 0.18,
+      syncs: slow,
+    }),
   );
   const { findings, passed } = diagnose({ ...healthy, ...busy });
   expect(findings).toMatchObject([{ rule, member: 'm2' }]);
@@ -4200,7 +4207,7 @@ test.for([
 
 test.for([
   [{ blindMs: 0 }, 'restarts interrupted'],
-  [{}, 'needs metrics'],
+  [{ reaches: undefined }, 'needs metrics'],
 ] as const)('a rolling restart of members with %j: %s', ([metrics, reason]) => {
   const state = changing(
     ...[0, 9000, 18_000].map((ms) => ({ ...downFor(ms, ms + 1000), ...metrics })),
@@ -4215,19 +4222,23 @@ test('a hang of the leader does not hide a follower whose reads show that it is 
 });
 
 test.for([
-  [0.04, []],
-  [0.4, ['heavy-requests']],
-] as const)('a few slow reads among large ones, at %d cores: %j', ([cores, found]) => {
-  const polled = {
-    sentBytes: 7e7,
-    reads: 226,
-    writes: 0,
-    slowRequests: 5,
-    cores: idle.cores + cores,
-  };
-  const { findings } = diagnose({ ...healthy, ...changed3({}, polled) }, ['heavy-requests']);
-  expect(findings.map(({ rule }) => rule)).toEqual(found);
-});
+  [0.04, 226, []],
+  [0.3, 4300, []],
+  [0.4, 226, ['heavy-requests']],
+] as const)(
+  'a few slow reads among large ones, at %d cores for %i: %j',
+  ([cores, reads, found]) => {
+    const polled = {
+      sentBytes: 3.1e5 * reads,
+      reads,
+      writes: 0,
+      slowRequests: Math.ceil(reads / 50),
+      cores: idle.cores + cores,
+    };
+    const { findings } = diagnose({ ...healthy, ...changed3({}, polled) }, ['heavy-requests']);
+    expect(findings.map(({ rule }) => rule)).toEqual(found);
+  },
+);
 
 test.for([
   ['25s', 'passed'],
@@ -4260,4 +4271,17 @@ test('does not say that the leader stayed in a watch that it dropped', () => {
         'the leader stayed in the second watch; the first is not counted, because the member list changed',
     },
   ]);
+});
+
+test('two changes of the member list are not blamed on missing metrics', () => {
+  const members = all({ activity: undefined, reaches: [] });
+  const state = { ...healthy, ...members, firstWatch: { voters: 3, untilMs: 1 } };
+  expect(growth(state)).toEqual({ unseen: expect.stringContaining('the member list changed') });
+});
+
+test('a compaction does not make a steady writer look like an import', () => {
+  const activity = doing({ grownBytes: 2 ** 27, slowestGrowth: 2000, hasCompacted: true });
+  const members = all({ ...growing, compactedAtMs: 0, settings: retaining('1h'), ...activity });
+  const { findings } = diagnose({ ...healthy, ...members }, ['growth']);
+  expect(findings).toMatchObject([{ why: expect.not.stringContaining('only in a part') }]);
 });

@@ -189,7 +189,7 @@ function forecast(state: ClusterState, currentBytes: number): Judgement {
   // What a compaction freed is missing from the growth, unless one comes in every watch.
   const { hasCompacted: hasFreed, seconds = 0 } = member.activity ?? {};
   if (!isSoon && hasFreed && !(retention > 0 && retention <= 2 * seconds)) return freedPages;
-  if (isSoon && isBurst) {
+  if (isSoon && isBurst && !hasFreed) {
     const why = `${mayReach}, though only in a part of the watch`;
     const remedy =
       'Unless that was a single import, find the client that writes so much, and run this again';

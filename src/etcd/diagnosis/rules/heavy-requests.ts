@@ -7,8 +7,8 @@ import type { Activity, MemberState } from '../state.ts';
 const most = { bytesPerSecond: 4 * 1024 ** 2, bytesPerAnswer: 256 * 1024, slowRequests: 5 };
 /** Half of what makes a request slow. */
 const slowWorkMs = 50;
+const lightWorkMs = 10;
 const busyCores = 0.2;
-const idleCores = 0.05;
 
 /** Reads of many keys at once keep a member from everything else. */
 export const heavyRequests: Rule = (state) => {
@@ -80,7 +80,8 @@ function isHeavy({ seconds, reads, writes, slowRequests }: Activity, sentBytes: 
 /** Any short stall makes a few of many light reads slow. A few large ones among them look the same, unless they fill the processor. */
 function mayBeStall({ reads, slowRequests, cores, seconds }: Activity, readBytes: number): boolean {
   const isFilled = cores >= 0.5 && (1000 * cores * seconds) / slowRequests >= slowWorkMs;
-  const isLight = readBytes < most.bytesPerAnswer * reads || cores < idleCores;
+  const isLight =
+    readBytes < most.bytesPerAnswer * reads || 1000 * cores * seconds < lightWorkMs * reads;
   return isLight && slowRequests < (isFilled ? 0.01 : 0.05) * reads;
 }
 
