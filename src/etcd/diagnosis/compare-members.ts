@@ -5,19 +5,22 @@ import { settingOf } from './retention.ts';
 import { judged, type Judgement, type Problem } from './rule.ts';
 import type { Activity, ClusterState, MemberState } from './state.ts';
 
-/** Passed only if every member was compared. */
+/** Passed only if every member was compared. `whyLeft` is the reason for one that drill has watched. */
 export function judgedTogether(
   { members }: ClusterState,
   watched: readonly Watched[],
   problems: readonly Problem[],
   passed: string,
+  whyLeft = 'slow for another reason',
 ): Judgement {
   const left = members.filter(({ name }) => watched.every((other) => other.name !== name));
   if (problems.length > 0 || left.length === 0) return judged(problems, passed);
-  const why = left.every(({ id }) => id === undefined)
-    ? 'no answer'
-    : 'idle, restarted, without metrics on this port, or slow for another reason';
-  return { unseen: `${nameList(left)}: ${why}` };
+  const byReason = Map.groupBy(left, ({ id, activity, hasRestarted }) => {
+    if (id === undefined) return 'no answer';
+    if (activity) return whyLeft;
+    return hasRestarted ? 'restarted' : 'no metrics at the start or the end of the watch';
+  });
+  return { unseen: [...byReason].map(([why, some]) => `${nameList(some)}: ${why}`).join('; ') };
 }
 
 export interface Watched {

@@ -1062,7 +1062,9 @@ test('the disk of a member that writes nothing is neither slow nor fast', () => 
   const cutOff = onlyOn('m2', { syncs: { count: 0, p50Ms: 8192, p99Ms: 8192 } });
   const { findings, unseen } = diagnose({ ...healthy, ...cutOff }, ['slow-disk']);
   expect(findings).toEqual([]);
-  expect(unseen).toMatchObject([{ rule: 'slow-disk', what: expect.stringMatching(/^m2: idle/) }]);
+  expect(unseen).toMatchObject([
+    { rule: 'slow-disk', what: expect.stringMatching(/^m2: too few syncs/) },
+  ]);
 
   const none = { syncs: { count: 0, p50Ms: 0, p99Ms: 0 } };
   const members = healthy.members.map((each) => ({
@@ -4284,4 +4286,14 @@ test('a compaction does not make a steady writer look like an import', () => {
   const members = all({ ...growing, compactedAtMs: 0, settings: retaining('1h'), ...activity });
   const { findings } = diagnose({ ...healthy, ...members }, ['growth']);
   expect(findings).toMatchObject([{ why: expect.not.stringContaining('only in a part') }]);
+});
+
+test('gives each member that is not checked its own reason', () => {
+  const sending = doing({ sentBytes: 1e9, slowRequests: 0 });
+  const state = changing({ ...sending, settings: undefined }, downFor(0, 900), {
+    activity: undefined,
+  });
+  expect(rules['heavy-requests'](state)).toEqual({
+    unseen: expect.stringMatching(/^m1: sends much [^;]*; m2: restarted; m3: no metrics /),
+  });
 });

@@ -54,6 +54,7 @@ export const heavyRequests: Rule = (state) => {
         };
       }),
     'no member is slow because of large reads',
+    'sends much or is busy, and its count of slow requests does not settle whether reads are too large',
   );
 };
 

@@ -183,6 +183,7 @@ function alwaysSlow(state: ClusterState, watched: readonly Watched[]): Judgement
       ...slowDataDisks(state, synced).filter(({ member = '' }) => !named.has(member)),
     ],
     `half of the syncs take at most ${milliseconds(bucketEndMs(Math.max(...writing.map(({ activity }) => activity.syncs.p50Ms))))} on each disk`,
+    'too few syncs, behind the leader, or slow for another reason',
   );
   const unclear = writing.filter(
     ({ activity: { slowSyncing = 0, slowCommitting = 0, commits } }) =>

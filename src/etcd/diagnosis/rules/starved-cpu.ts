@@ -141,5 +141,6 @@ export const alwaysStarved: Rule = (state) => {
     watched.filter(({ name }) => !silent.includes(name)),
     late,
     `half of the answers take at most ${milliseconds(Math.max(...watched.map(({ activity }) => activity.answers.p50Ms)))} on each member`,
+    'silent for a while, or slow for another reason',
   );
 };
