@@ -29,7 +29,7 @@ export function lostFigure(record: Pick<TrainingRecord, 'lost'>): string {
   const lost = lostAtEnd(record);
   const { allowed = 0, hasUnread } = record.lost.at(-1) ?? {};
   const own = lost && hasUnread ? `up to ${lost}` : String(lost ?? 'unknown');
-  return allowed === 0 ? own : `${own}, and ${count(allowed)} beyond saving`;
+  return allowed === 0 ? own : `${own}, and ${count(allowed)} excused`;
 }
 
 export const downtimeMs = ({ outages }: Pick<Debriefing, 'outages'>): number =>

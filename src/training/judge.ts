@@ -221,7 +221,7 @@ function writesKept(writes: MissingWrites | undefined): CheckLine {
   return good(
     allowed === 0
       ? `Every acknowledged write is there: ${total} checked`
-      : `Every write is there that could be saved: ${total} checked, ${count(allowed)} were gone before you began`,
+      : `Every write is there that you had to save: ${total} checked, ${count(allowed)} from before the alert are excused`,
   );
 }
 
@@ -232,7 +232,7 @@ const mayRunOldFlags = (members: readonly ExaminedMember[]): boolean =>
 function causeGone(cause: NonNullable<Examination['cause']>): CheckLine {
   switch (cause) {
     case 'gone':
-      return good('The cause can no longer break the cluster');
+      return good('The cause is gone or worked around for now');
     case 'remains':
       return bad('It will break again: the cause is still there');
     case 'unknown':

@@ -9,7 +9,7 @@ export interface MissingWrites {
   readonly partial: readonly string[];
   /** The keys of those that were written back with a lease. */
   readonly leased: readonly string[];
-  /** How many more are missing that nobody could have saved. */
+  /** How many more are missing that the exercise excuses. */
   readonly allowed: number;
   /** Members that could not be read. */
   readonly unread: readonly string[];
@@ -31,7 +31,7 @@ export interface ReadMember {
 export function missingWrites(
   written: ReadonlyMap<string, Written>,
   members: readonly ReadMember[],
-  /** Writes from the first moment until the second one could not be saved. */
+  /** Writes from the first moment until the second one may be lost. */
   [lossAllowedSinceMs, calledMs]: readonly [number, number],
 ): MissingWrites | undefined {
   const found = members.flatMap(({ values }) => values ?? []);

@@ -13,7 +13,7 @@ export interface TrainingRecord {
     readonly keys: readonly string[] | undefined;
     /** A member that could not be read may have them. */
     readonly hasUnread?: boolean;
-    /** How many more could not be saved. */
+    /** How many more are missing that the exercise excuses. */
     readonly allowed?: number | undefined;
   }[];
   readonly states: { readonly t: number; readonly member: string; readonly state: string }[];

@@ -214,7 +214,7 @@ test('writes are not called lost while a member that may have them cannot be rea
   const page = renderDebriefing({ ...debriefing, lost }, exerciseOf('missing-member'), {}, '1.0.0');
   expect(page).toContain('up to 3');
   expect(lostFigure({ lost: [{ t: 1, keys: orders(3) }] })).toBe('3');
-  expect(lostFigure({ lost: [{ t: 1, keys: [], allowed: 56 }] })).toBe('0, and 56 beyond saving');
+  expect(lostFigure({ lost: [{ t: 1, keys: [], allowed: 56 }] })).toBe('0, and 56 excused');
 });
 
 test('no command is blamed for pauses that the exercise causes', () => {

@@ -52,7 +52,7 @@ test('a repaired cluster has no problem, and every check says what it saw', () =
     '✓ No alarm',
     '✓ All members have the same data, at revision 1,200',
     '✓ Every acknowledged write is there: 1,100 checked',
-    '✓ The cause can no longer break the cluster',
+    '✓ The cause is gone or worked around for now',
     '✓ The next restart changes nothing',
   ]);
 });
@@ -269,7 +269,7 @@ test('one member knows the alarms of all', () => {
 test('tells which writes nobody could save', () => {
   expect(judge({ ...repaired, writes: { ...writes, allowed: 40 } })).toContainEqual({
     ok: true,
-    text: 'Every write is there that could be saved: 1,100 checked, 40 were gone before you began',
+    text: 'Every write is there that you had to save: 1,100 checked, 40 from before the alert are excused',
   });
 });
 
@@ -361,7 +361,7 @@ test('the cause is not called gone while a member runs with the flags from befor
 test('nor while the flags of a member that takes no writes are unknown', () => {
   const stalled = members.map((each) => ({ ...each, acceptsWrites: false, nextStart: undefined }));
   expect(judge({ ...repaired, members: stalled }).map(({ text }) => text)).not.toContain(
-    'The cause can no longer break the cluster',
+    'The cause is gone or worked around for now',
   );
 });
 

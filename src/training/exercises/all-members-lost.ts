@@ -44,7 +44,7 @@ export const allMembersLost: Exercise = {
     },
   ],
   explanation:
-    'The newest backup has a wrong checksum: some of its bytes changed after it was taken. `--skip-hash-check` restores it all the same, and then customers have other data than they should. The backup before is good; what was written since is lost in any case. Verify backups when you take them, and rehearse the restore.',
+    'The newest backup has a wrong checksum: some of its bytes changed after it was taken. `--skip-hash-check` restores it all the same, and then customers have other data than they should. The backup before is good; what was written since is lost, unless you can tell which keys of the damaged one are intact. Verify backups when you take them, and rehearse the restore.',
   solutions: [
     {
       title: 'Restore the backup of monday on every member',
