@@ -10,6 +10,8 @@ import { needsLogin } from './error.ts';
 export interface Silence {
   readonly target: EtcdTarget;
   readonly error: unknown;
+  /** When it was asked, by `performance.now()`, if that timed out. */
+  readonly hungSinceMs?: number;
 }
 
 /** Why no member answers at these addresses, and what to do about it. `what`: if others do answer. */

@@ -95,7 +95,9 @@ export async function readCluster(
     const read = found && (await machineOf(target.address, found.info));
     const machine = read === 'unread' ? undefined : read;
     if (machine) machines.use(machine);
-    const seen = await watchMember(target, watchMs, machine, awaited);
+    const { silence } =
+      missing.find((each) => each.silence?.target.address === target.address) ?? {};
+    const seen = await watchMember(target, watchMs, machine, awaited, silence?.hungSinceMs);
     if (!found) return seen;
     return {
       ...seen,

@@ -99,6 +99,18 @@ function outcomeOf(end: CallEnd): Probe['outcome'] {
     : 'lost';
 }
 
+/** Extends a wait at the start of the watch back to `sinceMs`, when drill looked for the member in vain. */
+export function withEarlierWait(probes: readonly Probe[], sinceMs = Infinity): readonly Probe[] {
+  const [first, ...later] = probes;
+  if (!first || sinceMs > first.askedMs || first.endedMs - first.askedMs < askEveryMs)
+    return probes;
+  const [asked, ended] = first.awakeMs;
+  return [
+    { ...first, askedMs: sinceMs, awakeMs: [asked - first.askedMs + sinceMs, ended] },
+    ...later,
+  ];
+}
+
 /** For how long a member did not serve, and why. */
 export function outagesIn(probes: readonly Probe[]) {
   const silences = runsOf(probes, ['hung', 'silent']);

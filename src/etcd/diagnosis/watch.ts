@@ -12,7 +12,13 @@ import {
 import type { CpuPeriods, Machine } from './machine.ts';
 import { knownRestart, type Reading, readMetrics, startedBefore } from './read-metrics.ts';
 import type { MemberState } from './state.ts';
-import { awakeClock, outagesIn, timeAnswers, timeQuorumReads } from './time-answers.ts';
+import {
+  awakeClock,
+  outagesIn,
+  timeAnswers,
+  timeQuorumReads,
+  withEarlierWait,
+} from './time-answers.ts';
 
 /** etcd measures them every 30 s. */
 const roundTripsEveryMs = 31_000;
@@ -27,6 +33,7 @@ export async function watchMember(
   watchMs: number,
   machine?: Machine,
   awaited?: Set<EtcdTarget>,
+  hungSinceMs?: number,
 ): Promise<Partial<MemberState>> {
   const told = machine && {
     settings: machine.settings,
@@ -65,7 +72,8 @@ export async function watchMember(
   const answersMs = probed.map(({ awakeMs: [asked, ended] }) => ended - asked);
   const [last, cpuAfter] = await Promise.all([readMetrics(target), machine?.readCpu()]);
   const either = first ?? last;
-  const known = { ...told, ...(either && toldBy(either)), ...outagesIn(probed) };
+  const outages = outagesIn(withEarlierWait(probed, hungSinceMs));
+  const known = { ...told, ...(either && toldBy(either)), ...outages };
   if (!first || !last)
     return {
       ...known,

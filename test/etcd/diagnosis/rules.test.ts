@@ -4297,3 +4297,15 @@ test('gives each member that is not checked its own reason', () => {
     unseen: expect.stringMatching(/^m1: sends much [^;]*; m2: restarted; m3: no metrics /),
   });
 });
+
+test('does not call the growth across compactions that between them', () => {
+  const members = all({
+    quotaBytes: 2 ** 31,
+    compactedAtMs: Date.parse(takenAt) - 5000,
+    settings: retaining('20s'),
+    ...doing({ grownBytes: 0, hasCompacted: true }),
+  });
+  expect(growth({ ...healthy, ...members })).toEqual({
+    passed: 'it grows by 0 B per second across compactions',
+  });
+});

@@ -9,6 +9,7 @@ import {
   outagesIn,
   type Probe,
   timeAnswers,
+  withEarlierWait,
 } from '../../../src/etcd/diagnosis/time-answers.ts';
 
 /** A probe without an answer takes 5 s, and all others take 1 s. */
@@ -100,3 +101,15 @@ test('a member is asked after the end for as long as another one is awaited', as
   awaited.clear();
   expect(await probed).toHaveLength(2);
 });
+
+test.for([
+  [4000, -6000, 10_000],
+  [4000, undefined, 4000],
+  [2, -6000, 2],
+] as const)(
+  'a first answer after %i ms, hung since %s, is a silence of %i ms',
+  ([ms, sinceMs, silentMs]) => {
+    const first: Probe = { askedMs: 0, endedMs: ms, awakeMs: [0, ms], outcome: 'answered' };
+    expect(outagesIn(withEarlierWait([first], sinceMs))).toMatchObject({ silentMs });
+  },
+);

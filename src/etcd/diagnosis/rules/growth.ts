@@ -209,7 +209,7 @@ function forecast(state: ClusterState, currentBytes: number): Judgement {
             commands,
           },
         ],
-    isCompacted ? `${rate} between compactions` : rate,
+    isCompacted ? `${rate} ${hasFreed ? 'across' : 'between'} compactions` : rate,
   );
 }
 
