@@ -4309,3 +4309,13 @@ test('does not call the growth across compactions that between them', () => {
     passed: 'it grows by 0 B per second across compactions',
   });
 });
+
+test('restarts of the first watch excuse no elections of the second', () => {
+  const elected = doing({ leaderChanges: 2 });
+  const restarted = { ...elected, hasRestarted: true };
+  const state = changing(elected, restarted, restarted);
+  expect(leaderChanges(state)).toHaveProperty('passed');
+  expect(leaderChanges({ ...state, firstWatch: { voters: 3, untilMs: 1 } })).toMatchObject({
+    problems: [{ severity: 'failure' }],
+  });
+});

@@ -19,7 +19,11 @@ export const leaderChanges: Rule = (state) => {
   if (causes.some((rule) => hasFailure(rule(state)))) return { problems: [] };
   const changes = median(counted);
   // Somebody may have moved the leadership, and each member that restarts hands it over.
-  const most = Math.max(1, state.members.filter(({ hasRestarted }) => hasRestarted).length);
+  // One whose metrics span the second watch has restarted in the first.
+  const restarted = state.members.filter(
+    ({ hasRestarted, activity }) => hasRestarted && !(state.firstWatch && activity),
+  );
+  const most = Math.max(1, restarted.length);
   const seconds = Math.round(Math.max(...watched.map(({ activity }) => activity.seconds)));
   return judged(
     changes <= most
