@@ -52,9 +52,12 @@ test('an entry may take the fields of another one', () => {
   expect(acceptedBugs(path)[1]).toMatchObject({ check: 'converges', reason: 'known' });
 });
 
-test('takes the issue from a link to one of its comments', () => {
-  const link = 'https://github.com/etcd-io/etcd/issues/15247#issuecomment-1';
-  expect(read(`issue: ${link}`)).toMatchObject([{ issue: '15247' }]);
+test.for([
+  'https://github.com/etcd-io/etcd/issues/15247#issuecomment-1',
+  'https://github.com/etcd-io/etcd/issues/15247/',
+  'etcd-io/etcd#15247',
+])('takes the issue from %s', (issue) => {
+  expect(read(`issue: ${issue}`)).toMatchObject([{ issue: '15247' }]);
 });
 
 test('names a misspelled field, not the one that it lacks', () => {

@@ -14,7 +14,9 @@ const acceptedFields = z.strictObject({
   /** Only failures that name this issue or advisory of etcd, and all of the drill `regression/ISSUE`. */
   issue: z
     .union([z.string(), z.int()])
-    .transform((issue) => `${issue}`.replace(/^(?:#|https:.*\/)/, '').replace(/[#?].*/, ''))
+    .transform((issue) =>
+      `${issue}`.replace(/(?<=^https:.*)\/?(?:[#?].*)?$/, '').replace(/^.*[#/]/, ''),
+    )
     .exactOptional(),
   /** The etcd versions that have it: `>=3.5.16 <3.7.4`. */
   versions: z
