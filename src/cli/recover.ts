@@ -135,7 +135,7 @@ function connectionTo({ address, tls }: EtcdTarget, given: Flags): Login {
 }
 
 async function list(client: EtcdClient, given: Flags): Promise<void> {
-  const changes = await readChanges(client, given.prefix, given.since, given['without-lease']);
+  const changes = await readChanges(client, given.prefix, given.since);
   const all = await backupsIn(resolve(given.backups)).catch(() => []);
   const backups = await datingBackups(changes, all, (one) => hasOtherHistory(one, [client.target]));
   const commandAt = (revision: number): string =>

@@ -43,11 +43,8 @@ const kept = { deleted: 20, changed: 5 } as const;
 /** Deletions closer than this probably belong together. */
 const oneGoRevisions = 1000;
 
-/**
- * Summarizes deletions and overwrites. It keeps three numbers for each of the newest deletions, and few keys. Keys with a
- * lease are only counted, unless it `listsLeased`.
- */
-export function changeLog(listsLeased = false): ChangeLog {
+/** Summarizes deletions and overwrites. It keeps three numbers for each of the newest deletions, and few keys. */
+export function changeLog(): ChangeLog {
   const newest: Record<Change['kind'], Change[]> = { deleted: [], changed: [] };
   let changes = 0;
   let expired = 0;
@@ -104,7 +101,7 @@ export function changeLog(listsLeased = false): ChangeLog {
         const name = namespaceIn(key);
         if (name && !isBeingDeleted(event.prev?.value ?? ''))
           namespaces.set(name, deletions.at(-1));
-      } else if (listsLeased || event.prev?.lease === undefined) {
+      } else if (event.prev?.lease === undefined) {
         follow(event.key, event.modRevision, event.prev);
         namespaces.delete(namespaceIn(event.key));
         note(event.modRevision, 'deleted', event.key);

@@ -35,13 +35,12 @@ export async function readChanges(
   client: EtcdClient,
   prefix: string,
   since?: number,
-  listsLeased = false,
 ): Promise<Changes> {
   await refuseProxy(client);
   const isTold = await tellsProgress(client);
   // A linearizable read, because the member may lag.
   const { revision: to, clusterId } = await countKeys(client, 0, Buffer.from(prefix));
-  const span = { prefix, to, isTold, listsLeased };
+  const span = { prefix, to, isTold };
   let fragment = false;
   let isCompacted = false;
   let repeatedFrom: number | undefined;
@@ -87,7 +86,6 @@ async function tellsProgress(client: EtcdClient): Promise<boolean> {
 }
 
 interface Span {
-  readonly listsLeased: boolean;
   readonly prefix: string;
   readonly from: number;
   readonly to: number;
@@ -105,10 +103,10 @@ type WatchResult =
 
 function watchUntil(
   client: EtcdClient,
-  { prefix, from, to, isTold, fragment, listsLeased }: Span,
+  { prefix, from, to, isTold, fragment }: Span,
 ): Promise<WatchResult> {
   const { member } = client.target;
-  const log = changeLog(listsLeased);
+  const log = changeLog();
   const { promise, resolve, reject } = Promise.withResolvers<WatchResult>();
   let newest = 0;
   let lacksPrevious = false;

@@ -53,19 +53,6 @@ test('does not say that nothing was deleted if keys with a lease were', () => {
   ]);
 });
 
-test('names the revision before deleted keys with a lease, if they are asked for', () => {
-  const log = changeLog(true);
-  for (const modRevision of [5, 6, 7]) {
-    const key = `/a/${modRevision}`;
-    const prev = { key, value: '', createRevision: 2, modRevision: 2, version: 1, lease: '7' };
-    log.add({ type: 'delete', key, modRevision, prev });
-  }
-  const changes = { clusterId: 'aa', from: 1, to: 9, isCompacted: false, log };
-  expect(changeLines(changes, { prefix: '' }, { backups: [], commandAt: String }).at(-1)).toBe(
-    '  4',
-  );
-});
-
 test('names the revision before a deletion', () => {
   expect(lines(1, 9, false, 7).at(-1)).toBe('  recover --revision 6');
 });
