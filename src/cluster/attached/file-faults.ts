@@ -168,7 +168,7 @@ export const remarksIn = (
   ...(printed.includes('unseen') && { hidesFiles: true }),
 });
 
-/** Faults that a start script may repair. The first match is reported, so those that systemd never repairs lead. */
+/** Faults that a start script may repair. The first match is reported. Those after `denied` may just be its effects. */
 const repairable = {
   'no certificate':
     'a certificate, key or authority that its settings name is gone or empty. Put the file back',

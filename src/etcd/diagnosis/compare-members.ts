@@ -259,7 +259,9 @@ const linksOf = (members: readonly MemberState[]): Link[] =>
   );
 
 export function unwatched({ members, firstWatch }: ClusterState): Judgement {
-  const withMetrics = members.filter(({ reaches, blindMs }) => (reaches ?? blindMs) !== undefined);
+  const withMetrics = members.filter(
+    ({ compactedAtMs, blindMs }) => (compactedAtMs ?? blindMs) !== undefined,
+  );
   const why = withMetrics.some(({ hasRestarted }) => hasRestarted)
     ? 'because restarts interrupted the watch. Run again'
     : firstWatch && withMetrics.length > 0

@@ -4209,7 +4209,7 @@ test.for([
 
 test.for([
   [{ blindMs: 0 }, 'restarts interrupted'],
-  [{ reaches: undefined }, 'needs metrics'],
+  [{ compactedAtMs: undefined }, 'needs metrics'],
 ] as const)('a rolling restart of members with %j: %s', ([metrics, reason]) => {
   const state = changing(
     ...[0, 9000, 18_000].map((ms) => ({ ...downFor(ms, ms + 1000), ...metrics })),
@@ -4259,7 +4259,7 @@ test('an import that has ended is no reason to discard the history', () => {
   const activity = doing({ grownBytes: 2 ** 27, slowestGrowth: 2000 });
   const members = all({ ...growing, compactedAtMs: 0, settings: retaining('1h'), ...activity });
   expect(diagnose({ ...healthy, ...members }, ['growth']).findings).toMatchObject([
-    { severity: 'warning', remedy: expect.stringMatching(/^Unless that was a single import/) },
+    { severity: 'warning', remedy: expect.stringMatching(/^That is the mean.* single import/) },
   ]);
 });
 
@@ -4276,16 +4276,9 @@ test('does not say that the leader stayed in a watch that it dropped', () => {
 });
 
 test('two changes of the member list are not blamed on missing metrics', () => {
-  const members = all({ activity: undefined, reaches: [] });
+  const members = all({ activity: undefined, compactedAtMs: 0 });
   const state = { ...healthy, ...members, firstWatch: { voters: 3, untilMs: 1 } };
   expect(growth(state)).toEqual({ unseen: expect.stringContaining('the member list changed') });
-});
-
-test('a compaction does not make a steady writer look like an import', () => {
-  const activity = doing({ grownBytes: 2 ** 27, slowestGrowth: 2000, hasCompacted: true });
-  const members = all({ ...growing, compactedAtMs: 0, settings: retaining('1h'), ...activity });
-  const { findings } = diagnose({ ...healthy, ...members }, ['growth']);
-  expect(findings).toMatchObject([{ why: expect.not.stringContaining('only in a part') }]);
 });
 
 test('gives each member that is not checked its own reason', () => {

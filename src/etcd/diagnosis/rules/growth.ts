@@ -91,6 +91,9 @@ function currentBytesOf(state: ClusterState) {
   return { least, likely: estimatedBytes(state) ?? least, most };
 }
 
+const ifImport =
+  'That is the mean of an uneven growth. If a single import caused it, do none of this, and run drill again. ';
+
 const freedPages = {
   unseen: 'the growth of the database, because it freed pages meanwhile, as in a compaction',
 };
@@ -189,12 +192,6 @@ function forecast(state: ClusterState, currentBytes: number): Judgement {
   // What a compaction freed is missing from the growth, unless one comes in every watch.
   const { hasCompacted: hasFreed, seconds = 0 } = member.activity ?? {};
   if (!isSoon && hasFreed && !(retention > 0 && retention <= 2 * seconds)) return freedPages;
-  if (isSoon && isBurst && !hasFreed) {
-    const why = `${mayReach}, though only in a part of the watch`;
-    const remedy =
-      'Unless that was a single import, find the client that writes so much, and run this again';
-    return { problems: [{ severity: 'warning', member: member.name, why, remedy }] };
-  }
   const { isRead, clause } = outlook(state, leftSeconds, { hasCompacted, isKept });
   const { how, commands } = freeSpace(state);
   return judged(
@@ -205,7 +202,7 @@ function forecast(state: ClusterState, currentBytes: number): Judgement {
             severity: leftSeconds < daySeconds && isReal && isRead ? 'failure' : 'warning',
             member: member.name,
             why: `${mayReach}, ${clause}${newKeys > 0.5 ? '. Most writes add keys, which no compaction removes' : ''}`,
-            remedy: `${newKeys > 0.5 ? `${fewerKeys}. Only a compaction frees deleted keys. ` : ''}${howToCompact(state)}, and ${how}`,
+            remedy: `${isBurst ? ifImport : ''}${newKeys > 0.5 ? `${fewerKeys}. Only a compaction frees deleted keys. ` : ''}${howToCompact(state)}, and ${how}`,
             commands,
           },
         ],
