@@ -153,7 +153,7 @@ describe('rejects an upgrade', () => {
       { ...of35('3.5.35'), v2Keys: 'some' },
       '3.6.16',
       'the store of the v2 API has keys, with which 3.6.16 does not start',
-      'Let programs that use them, such as Patroni with `etcd:`, use the API v3 (`etcd3:`). Only then delete them with `ETCDCTL_API=2 etcdctl --endpoints URL rm --recursive KEY` (of 3.5 or older), restart each member without `--enable-v2`, but with `--snapshot-count=100` (in place of `ETCD_SNAPSHOT_COUNT`, if that is set) until it has written a snapshot, which takes 100 writes, and look with `etcdutl check v2store --data-dir DIR` of etcd 3.5 (3.5.32 or later) on each host. Then confirm with `--v2store-checked`, which has no effect while a member serves keys.',
+      'Let programs that use them, such as Patroni with `etcd:`, use the API v3 (`etcd3:`). Only then delete them with `ETCDCTL_API=2 etcdctl --endpoints URL rm --recursive KEY` (of 3.5 or older). If `ETCDCTL_API=2 etcdctl user list` or `role list` shows any but the role root, remove them. Restart each member without `--enable-v2`, but with `--snapshot-count=100` (in place of `ETCD_SNAPSHOT_COUNT`, if that is set) until it has written a snapshot, which takes 100 writes, and look with `etcdutl check v2store --data-dir DIR` of etcd 3.5 (3.5.32 or later) on each host. Then confirm with `--v2store-checked`, which has no effect while a member serves keys.',
     ],
     // github.com/patroni/patroni/issues/3279
     [
@@ -287,14 +287,14 @@ describe('rejects an upgrade', () => {
       cluster({ members: [member('m1'), member('m2', { snapshotIndex: 499 }), member('m3')] }),
       '3.7.3',
       '3.7.3 panics on log entries from before 3.6, which m2 would replay (up to entry 500)',
-      'Choose 3.7.4 or later. Or, once the cluster version is 3.6.0, restart each member on 3.6 with `--snapshot-count=100` (in place of `ETCD_SNAPSHOT_COUNT`, if that is set), wait for `saved snapshot to disk` in its log, and confirm with `--snapshots-written`. If no member ever ran 3.5, not even in a canceled downgrade, there are no such entries: confirm it, too.',
+      'Choose 3.7.4 or later. Or, once the cluster version is 3.6.0, restart each member on 3.6 with `--snapshot-count=100` (in place of `ETCD_SNAPSHOT_COUNT`, if that is set), then make more than 100 writes, wait for a new `saved snapshot to disk` in each log (those at the start are of old entries), and confirm with `--snapshots-written`. If no member ever ran 3.5, not even in a canceled downgrade, there are no such entries: confirm it, too.',
     ],
     [
       'old-entries',
       cluster({ oldEntriesUpTo: 'unknown' }, { snapshotIndex: 'unknown' }),
       '3.7.3',
       '3.7.3 panics on log entries from before 3.6, which m1, m2, m3 may replay',
-      'Choose 3.7.4 or later. Or, once the cluster version is 3.6.0, restart each member on 3.6 with `--snapshot-count=100` (in place of `ETCD_SNAPSHOT_COUNT`, if that is set), wait for `saved snapshot to disk` in its log, and confirm with `--snapshots-written`. If no member ever ran 3.5, not even in a canceled downgrade, there are no such entries: confirm it, too.',
+      'Choose 3.7.4 or later. Or, once the cluster version is 3.6.0, restart each member on 3.6 with `--snapshot-count=100` (in place of `ETCD_SNAPSHOT_COUNT`, if that is set), then make more than 100 writes, wait for a new `saved snapshot to disk` in each log (those at the start are of old entries), and confirm with `--snapshots-written`. If no member ever ran 3.5, not even in a canceled downgrade, there are no such entries: confirm it, too.',
     ],
     [
       'old-entries',
@@ -304,7 +304,7 @@ describe('rejects an upgrade', () => {
       ),
       '3.7.3',
       '3.7.3 panics on log entries from before 3.6, which m1, m2, m3 may replay',
-      'Choose 3.7.4 or later. Or, before the change, restart each member with `--snapshot-count=100` (in place of `ETCD_SNAPSHOT_COUNT`, if that is set), wait for `saved snapshot to disk` in its log, and confirm with `--snapshots-written`. If no member ever ran 3.5, not even in a canceled downgrade, there are no such entries: confirm it, too.',
+      'Choose 3.7.4 or later. Or, before the change, restart each member with `--snapshot-count=100` (in place of `ETCD_SNAPSHOT_COUNT`, if that is set), then make more than 100 writes, wait for a new `saved snapshot to disk` in each log (those at the start are of old entries), and confirm with `--snapshots-written`. If no member ever ran 3.5, not even in a canceled downgrade, there are no such entries: confirm it, too.',
     ],
     [
       'storage-version',

@@ -48,6 +48,10 @@ test('an empty v2 API blocks the change to 3.6 while a member serves it', () => 
     { first: expect.stringContaining('ETCD_ENABLE_V2') },
   ]);
   expect(v2Data(state, '3.5.35')).toEqual([]);
+  expect(v2Data(state, '3.6.16')[0]?.first).toMatch(/user list.* Restart each/);
+  const [locked] = v2Data({ ...state, v2Keys: 'locked' }, '3.6.16');
+  expect(locked?.first).toMatch(/^Let programs.* auth disable/);
+  expect(locked?.first).not.toContain('Restart');
 });
 
 test.each([

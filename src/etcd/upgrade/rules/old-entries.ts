@@ -24,7 +24,7 @@ export const oldEntries: Rule = ({ clusterVersion, members, oldEntriesUpTo }, to
       why: isKnown
         ? `${to} panics on log entries from before 3.6, which ${names} would replay (up to entry ${oldEntriesUpTo})`
         : `${to} panics on log entries from before 3.6, which ${names} may replay`,
-      first: `Choose ${fixesOf('log entries of 3.5').join()} or later. Or, ${minorOf(clusterVersion) >= 7 ? 'before the change, restart each member' : 'once the cluster version is 3.6.0, restart each member on 3.6'} with \`--snapshot-count=100\` (in place of \`ETCD_SNAPSHOT_COUNT\`, if that is set), wait for \`saved snapshot to disk\` in its log, and confirm with \`--snapshots-written\`. If no member ever ran 3.5, not even in a canceled downgrade, there are no such entries: confirm it, too.`,
+      first: `Choose ${fixesOf('log entries of 3.5').join()} or later. Or, ${minorOf(clusterVersion) >= 7 ? 'before the change, restart each member' : 'once the cluster version is 3.6.0, restart each member on 3.6'} with \`--snapshot-count=100\` (in place of \`ETCD_SNAPSHOT_COUNT\`, if that is set), then make more than 100 writes, wait for a new \`saved snapshot to disk\` in each log (those at the start are of old entries), and confirm with \`--snapshots-written\`. If no member ever ran 3.5, not even in a canceled downgrade, there are no such entries: confirm it, too.`,
     },
   ];
 };

@@ -15,6 +15,10 @@ const [optionalIn, removedIn] = [4, 6];
 const moveClients =
   'Let programs that use them, such as Patroni with `etcd:`, use the API v3 (`etcd3:`)';
 
+/** 3.6 takes them for data, too. It ignores the role `root`, which cannot be removed. */
+const removeUsers =
+  'If `ETCDCTL_API=2 etcdctl user list` or `role list` shows any but the role root, remove them.';
+
 /** Whether the change ends a v2 API that nobody had to switch on. */
 export const turnsV2Off = (from: string, to: string): boolean =>
   minorOf(from) < optionalIn && minorOf(to) >= optionalIn && minorOf(to) < removedIn;
@@ -37,10 +41,15 @@ export const v2Data: Rule = ({ clusterVersion, members, v2Keys = 'none' }, to) =
   // An enabled downgrade lowers the version of the cluster, even if all members run a newer one.
   const isPast = members.every(({ version }) => version !== '' && minorOf(version) >= removedIn);
   if (next < removedIn || now >= removedIn || isPast) return [];
-  if (v2Keys === 'served' || v2Keys === 'locked' || (v2Keys === 'none' && members.some(servesV2)))
+  if (v2Keys === 'locked')
+    return refuse(
+      `has users, with which ${to} does not start, and may have keys`,
+      `${moveClients}. Then run \`ETCDCTL_API=2 etcdctl -u root auth disable\` (of 3.5 or older), and this command again.`,
+    );
+  if (v2Keys === 'served' || (v2Keys === 'none' && members.some(servesV2)))
     return refuse(
       `is in use: even \`/health\` of a member that serves it writes to the log, and crashes every member on ${to}`,
-      'Restart each member without `--enable-v2`, also as `ETCD_ENABLE_V2` or in its configuration file. Then run this command again, without `--v2store-checked`: only a check after that restart counts.',
+      `${removeUsers} Restart each member without \`--enable-v2\`, also as \`ETCD_ENABLE_V2\` or in its configuration file. Then run this command again, without \`--v2store-checked\`: only a check after that restart counts.`,
     );
   if (v2Keys === 'none') return [];
   if (v2Keys === 'some' && members.some((each) => hasSetting(each, 'experimental-enable-v2v3')))
@@ -51,7 +60,7 @@ export const v2Data: Rule = ({ clusterVersion, members, v2Keys = 'none' }, to) =
   return v2Keys === 'some'
     ? refuse(
         `has keys, with which ${to} does not start`,
-        `${moveClients}. Only then delete them with \`ETCDCTL_API=2 etcdctl --endpoints URL rm --recursive KEY\` (of 3.5 or older), restart each member without \`--enable-v2\`, but with \`--snapshot-count=100\` (in place of \`ETCD_SNAPSHOT_COUNT\`, if that is set) until it has written a snapshot, which takes 100 writes, and look with ${check} on each host. Then confirm with \`--v2store-checked\`, which has no effect while a member serves keys.`,
+        `${moveClients}. Only then delete them with \`ETCDCTL_API=2 etcdctl --endpoints URL rm --recursive KEY\` (of 3.5 or older). ${removeUsers} Restart each member without \`--enable-v2\`, but with \`--snapshot-count=100\` (in place of \`ETCD_SNAPSHOT_COUNT\`, if that is set) until it has written a snapshot, which takes 100 writes, and look with ${check} on each host. Then confirm with \`--v2store-checked\`, which has no effect while a member serves keys.`,
       )
     : refuse(
         `may have data, with which ${to} does not start`,
