@@ -33,7 +33,7 @@ const flags = {
     help: 'Check the change to this version, or image tag such as 3.6.5-0',
   },
   'snapshots-written': flag.switch(
-    'Confirm that all members wrote a snapshot of writes made under etcd 3.6 or later',
+    'Confirm that each member saved a snapshot of writes made under 3.6',
   ),
   'v2store-checked': flag.switch('Confirm that you took care of data of the v2 API'),
   checked: flag.list('NAME', 'Confirm that you checked what drill could not; it prints NAME'),
