@@ -15,11 +15,12 @@ const jobNames = z.object({ data: z.array(z.string()), warnings: z.tuple([]).opt
 const rulesNamed = async (name: string, prometheus: string) =>
   ((await rulesFor(name, prometheus)) ?? []).filter((rule) => rule.name === name);
 
-/** Set if the rules of an alert read only jobs of which Prometheus has no series at all, scraped or pushed. */
-export async function whyJobless({ alert, prometheus }: Condition): Promise<string | undefined> {
-  if (alert === undefined || prometheus === undefined) return undefined;
-  const rules = await rulesNamed(alert, prometheus);
-  const exprs = rules.map(({ expr = '' }) => expr);
+/** Set if a query, or the rules of an alert, read only jobs of which Prometheus has no series at all, scraped or pushed. */
+export async function whyJobless(condition: Condition): Promise<string | undefined> {
+  const { alert, query, prometheus } = condition;
+  if (prometheus === undefined) return undefined;
+  const rules = alert === undefined ? [] : await rulesNamed(alert, prometheus);
+  const exprs = query === undefined ? rules.map(({ expr = '' }) => expr) : [query];
   const jobs = [...new Set(exprs.flatMap(selectorsOf).map(jobOf))];
   // Without series, only the clock changes a result. With `absent`, the alert is active already.
   const mayFire = rules.some(
@@ -41,15 +42,22 @@ export async function whyJobless({ alert, prometheus }: Condition): Promise<stri
       matchersOf(selector).every((matcher) => matcher.label !== 'job' || accepts(matcher, job)),
     );
   if (!known.success || exprs.flatMap(selectorsOf).some(isKnown)) return undefined;
-  return `Prometheus has no series with ${listed(jobs)}, so ${alert} cannot fire`;
+  return `Prometheus has no series with ${listed(jobs)}, so ${alert === undefined ? 'the query observes nothing' : `${alert} cannot fire`}`;
 }
 
-/** Set if each rule of an expected alert waits as long as the stage does. A scrape comes on top. */
-export async function whyTooSlow(expected: NonNullable<Stage['expectAlert']>) {
+/** A stage also takes time to revert its fault, and to wait for a scrape. */
+const aroundMs = 60_000;
+
+/** Set if each rule of an expected alert waits as long as the stage does, or much longer than it lasts. A scrape comes on top. */
+export async function whyTooSlow(expected: NonNullable<Stage['expectAlert']>, stageMs = Infinity) {
   const { name, prometheus, within } = expected;
   const waitsMs = (await rulesNamed(name, prometheus)).map(({ waits = 0 }) => 1000 * waits);
+  if (waitsMs.length === 0) return undefined;
   const leastMs = Math.min(...waitsMs);
-  return waitsMs.length === 0 || leastMs < durationMs(within)
-    ? undefined
-    : `Its rule waits ${formatDuration(leastMs)} (\`for\`), so it cannot fire within ${within}. Raise \`within\`.`;
+  const waits = `Its rule waits ${formatDuration(leastMs)} (\`for\`)`;
+  if (leastMs >= durationMs(within))
+    return `${waits}, so it cannot fire within ${within}. Raise \`within\`.`;
+  return leastMs > stageMs + aroundMs
+    ? `${waits}, but its stage lasts ${formatDuration(stageMs)}. Raise \`for\` of the stage.`
+    : undefined;
 }

@@ -149,11 +149,13 @@ function checkConditions(
   { hypothesis, stopConditions, stages }: Pick<Plan, 'hypothesis' | 'stopConditions' | 'stages'>,
   ask: (condition: Condition) => Promise<Reading>,
 ): Promise<Precondition[]> {
-  const check = async (condition: Condition, expected?: Stage['expectAlert']) => {
+  const check = async (condition: Condition, stage?: Stage) => {
+    const expected = stage?.expectAlert;
     const { state, value } = await ask(condition);
     const unmet = `It is not met (${value}), so ${expected ? 'its stage would be inconclusive' : 'the game day would not start'}.`;
     const early = async () =>
-      expected && (value === 'pending' ? unmet : await whyTooSlow(expected).catch(messageOf));
+      expected &&
+      (value === 'pending' ? unmet : await whyTooSlow(expected, heldMs(stage)).catch(messageOf));
     return {
       what: `Now: ${conditionTitle(condition)}${value === silentWithoutRule ? ' (its rule cannot be read, so its name is not checked)' : ''}${value === 'pending' && !expected ? ' (it is pending: the day waits for that to end)' : ''}`,
       problem:
@@ -166,9 +168,7 @@ function checkConditions(
   };
   return Promise.all([
     ...[...hypothesis, ...stopConditions].map((condition) => check(condition)),
-    ...stages.flatMap(({ expectAlert }) =>
-      expectAlert ? check(silence(expectAlert), expectAlert) : [],
-    ),
+    ...stages.flatMap((each) => (each.expectAlert ? check(silence(each.expectAlert), each) : [])),
   ]);
 }
 
@@ -266,14 +266,19 @@ export function expiryProblem(
   return `The newest backup, ${path}, is too old in ${formatDuration(leftMs)}, and a stage needs it in about ${formatDuration(neededAtMs)}. Take one, or begin with a \`backup\` stage.`;
 }
 
+/** The longest that a pause or an exercise lasts, or a fault is held. */
+function heldMs({ fault, exercise, pause, for: length }: Stage): number | undefined {
+  const usual = (pause && '10m') ?? (exercise && '30m') ?? (fault && '30s');
+  return usual === undefined ? undefined : durationMs(length ?? usual);
+}
+
 /** About how long the day takes. */
 export async function durationOf({ cluster, stages }: Plan): Promise<number> {
   const lengths = await Promise.all(
     stages.map(async (stage) => {
-      const { drill, fault, backup, exercise, for: length, pause } = stage;
-      if (pause !== undefined) return durationMs(length ?? '10m');
-      if (exercise !== undefined) return durationMs(length ?? '30m');
-      if (fault !== undefined) return aroundMs.fault + durationMs(length ?? '30s');
+      const { drill, fault, backup } = stage;
+      const forMs = heldMs(stage);
+      if (forMs !== undefined) return forMs + (fault === undefined ? 0 : aroundMs.fault);
       if (drill === undefined) return backup === undefined ? aroundMs.rehearse : aroundMs.backup;
       return aroundMs.drill + waitsOf(await settleDrill(stage), cluster);
     }),

@@ -7,7 +7,8 @@ import { advice } from '../lib/advice.ts';
 import { type Duration, durationMs, formatDuration } from '../lib/duration.ts';
 import { nearest, readParameters } from '../lib/parameters.ts';
 import { exerciseOf } from '../training/exercises.ts';
-import type { Plan, Stage } from './plan.ts';
+import { whyJobless } from './cannot-fire.ts';
+import type { Condition, Plan, Stage } from './plan.ts';
 import type { Fields, PlanFile } from './read-plan.ts';
 import {
   type Mistake,
@@ -30,7 +31,11 @@ export async function findMistakes(plan: Plan): Promise<Mistake[]> {
     all.flatMap((condition, index) =>
       within(
         [name, index],
-        [...uselessInCondition(condition), ...tooShort('maxGap', condition.maxGap, leastGapMs)],
+        [
+          ...uselessInCondition(condition),
+          ...alwaysMet(condition),
+          ...tooShort('maxGap', condition.maxGap, leastGapMs),
+        ],
       ),
     ),
   );
@@ -48,6 +53,7 @@ export async function findMistakes(plan: Plan): Promise<Mistake[]> {
     ...(schedule && new Cron(schedule.cron, { paused: true }).nextRun() === null
       ? [{ at: ['schedule', 'cron'], problem: `No date matches \`${schedule.cron}\`. Correct it.` }]
       : []),
+    ...literalFolder('backup', plan.backup),
     ...inConditions,
     ...inStages.flat(),
   ];
@@ -65,6 +71,29 @@ const forbiddenAlert = ({ expectAlert }: Stage, { hypothesis, stopConditions }: 
         {
           at: ['expectAlert', 'name'],
           problem: `The stage expects ${expectAlert.name}, but a condition forbids this alert. Remove one of them.`,
+        },
+      ]
+    : [];
+
+/** In PromQL, a comparison without `bool` drops the values that fail it. */
+const alwaysMet = ({ query = '', is }: Condition): Mistake[] =>
+  is !== undefined &&
+  !/\b(?:or|and|unless)\b/i.test(query) &&
+  query.replaceAll(/\s/g, '').endsWith(is.replace(' ', ''))
+    ? [
+        {
+          at: ['query'],
+          problem: `The query ends with \`${is}\`, so Prometheus drops every value that would break it. Leave that to \`is\`.`,
+        },
+      ]
+    : [];
+
+const literalFolder = (field: string, path: string | false | undefined): Mistake[] =>
+  path && /\/(?:\w{2,}:|~)(?:\/|$)|\$\{/.test(path)
+    ? [
+        {
+          at: [field],
+          problem: `\`${field}\` is the local folder ${path}: a plan expands no URL, \`~\` or variable here. Write a plain path.`,
         },
       ]
     : [];
@@ -87,8 +116,19 @@ const tooShort = (field: string, value: Duration | undefined, leastMs: number): 
       ];
 
 /** The mistakes with their places, for a plan that runs all the same. */
-export const noticesOf = async ({ plan, placeOf }: PlanFile): Promise<string[]> =>
-  (await findMistakes(plan)).map(({ at, problem }) => `${placeOf(at)}: ${problem}`);
+export async function noticesOf({ plan, placeOf }: PlanFile): Promise<string[]> {
+  // A cluster that the day starts has no series yet.
+  const conditions =
+    typeof plan.cluster === 'string' ? [...plan.hypothesis, ...plan.stopConditions] : [];
+  // The day itself reports a Prometheus that does not answer.
+  const blind = await Promise.all(
+    conditions.map((each) => whyJobless(each).catch(() => undefined)),
+  );
+  return [
+    ...(await findMistakes(plan)).map(({ at, problem }) => `${placeOf(at)}: ${problem}`),
+    ...blind.flatMap((why) => (why === undefined ? [] : `${why}.`)),
+  ];
+}
 
 const within = (around: Fields, mistakes: readonly Mistake[]): Mistake[] =>
   mistakes.map(({ at, problem }) => ({ at: [...around, ...at], problem }));
@@ -97,6 +137,7 @@ async function mistakesIn(stage: Stage): Promise<Mistake[]> {
   const { drill, fault, exercise, rehearse, etcd, set = {} } = stage;
   const found = [
     ...uselessFields(stage),
+    ...literalFolder('backup', stage.backup),
     ...tooShort('for', stage.for, leastStageMs),
     ...within(['expectAlert'], tooShort('within', stage.expectAlert?.within, leastStageMs)),
   ];

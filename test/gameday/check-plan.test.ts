@@ -9,6 +9,7 @@ import type { KeptBackup } from '../../src/backup/take/rotate.ts';
 import { type Lacks, lacksOfHost } from '../../src/cluster/attached/limits.ts';
 import type { HostEtcd } from '../../src/cluster/attached/host-etcd.ts';
 import { identifyMembers } from '../../src/cluster/attached/identify-members.ts';
+import { noticesOf } from '../../src/gameday/find-mistakes.ts';
 import { whyJobless } from '../../src/gameday/cannot-fire.ts';
 import {
   backupNeededAtMs,
@@ -282,6 +283,31 @@ test.for([
   await using server = await prometheusWith({ query }, known);
   const why = await whyJobless({ prometheus: server.prometheus, alert: 'Down' });
   expect(why !== undefined).toBe(isBlind);
+});
+
+test.for([
+  ['kube-etcd', ['Prometheus has no series with job="kube-etcd", so the query observes nothing.']],
+  ['etcd', []],
+] as const)('a day with a query of the job %s reports %j', async ([job, notices]) => {
+  await using server = await prometheusWith({}, ['etcd']);
+  const query = `count(up{job="${job}"} == 0) or vector(0)`;
+  const hypothesis = [{ prometheus: server.prometheus, query, is: '<= 1' }];
+  const plan = { ...planOf({ pause: 'Talk' }), cluster: 'c.yaml', hypothesis };
+  expect(await noticesOf({ plan, placeOf: String })).toEqual(notices);
+});
+
+test.for([
+  [{ fault: 'stop', target: 'follower' }, true],
+  [{ pause: 'Stop one', for: '119s' }, true],
+  [{ pause: 'Stop one', for: '2m' }, false],
+  [{ pause: 'Stop one' }, false],
+] as const)('%j is too short for a rule that waits 3 min: %s', async ([stage, isShort]) => {
+  await using server = await prometheusWith({ duration: 180 });
+  const expectAlert = { prometheus: server.prometheus, name: 'Down', within: '5m' };
+  const points = await checkOwnCluster(planOf({ ...stage, expectAlert }), 3);
+  expect(points.at(-1)?.problem).toEqual(
+    isShort ? expect.stringContaining('Raise `for` of the stage') : undefined,
+  );
 });
 
 test('a job may exist if Prometheus warns that its list is incomplete', async () => {

@@ -304,3 +304,24 @@ test('a fault on a learner needs one', async () => {
   const found = await problemOfStrike({ fault: 'kill', target: 'learner' }, { members, absent: 0 });
   expect(found).toContain('The cluster has no `learner`');
 });
+
+test.for([
+  ['up{job="etcd"} == 1', '== 1', 1],
+  ['sum(up) >= 2', '>=2', 1],
+  ['up == bool 1', '== 1', 0],
+  ['up == 11', '== 1', 0],
+  ['a or up == 1', '== 1', 0],
+] as const)('the query %s with %s has %i mistakes', async ([query, is, length]) => {
+  const hypothesis = [{ prometheus: 'http://127.0.0.1:1', query, is }];
+  expect(await findMistakes(plan({ hypothesis }))).toHaveLength(length);
+});
+
+test.for([
+  ['s3://bucket/etcd', 2],
+  ['~/backups', 2],
+  ['${BACKUP_DIR}', 2],
+  ['old~/10:30', 0],
+] as const)('the backup folder %s makes %i mistakes', async ([name, length]) => {
+  const backup = resolve('/plans', name);
+  expect(await findMistakes(plan({ backup, stages: [{ backup }] }))).toHaveLength(length);
+});
