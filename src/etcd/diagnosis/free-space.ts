@@ -6,7 +6,7 @@ import type { ClusterState, MemberState } from './state.ts';
 
 /** An instruction, and its commands in the order that this cluster needs; `alarm` is also ended. */
 export function freeSpace(
-  state: Shell & Pick<ClusterState, 'revision' | 'compactTo' | 'compactedUpTo'>,
+  state: Shell & Pick<ClusterState, 'revision' | 'compactTo' | 'compactedUpTo' | 'lacksRoot'>,
   alarm?: 'NOSPACE',
 ): { readonly how: string; readonly commands: readonly string[]; readonly isCompacted: boolean } {
   const members = answering(state);
@@ -34,7 +34,7 @@ export function freeSpace(
   const notes = [
     ...(isNeeded && compactTo === undefined
       ? [
-          'replace KEY with an existing key that you can delete, and REVISION with the revision that this prints: compacting to another one may lose keys',
+          `${state.lacksRoot ? 'run this again as root, who may need no deletion. Or ' : ''}replace KEY with an existing key that you can delete, and REVISION with the revision that this prints: compacting to another one may lose keys`,
         ]
       : []),
     ...leftOut(state.members),

@@ -12,6 +12,7 @@ import { firstRoom } from '../../../src/etcd/diagnosis/next-compaction.ts';
 import { bridges } from '../../../src/etcd/diagnosis/peer-links.ts';
 import { retentionOf } from '../../../src/etcd/diagnosis/retention.ts';
 import { leaderChanges } from '../../../src/etcd/diagnosis/rules/leader-changes.ts';
+import { freeSpace } from '../../../src/etcd/diagnosis/free-space.ts';
 import { growth } from '../../../src/etcd/diagnosis/rules/growth.ts';
 import { uncheckedFacts } from '../../../src/etcd/upgrade/unchecked.ts';
 import type { Activity, ClusterState, MemberState } from '../../../src/etcd/diagnosis/state.ts';
@@ -543,7 +544,7 @@ test('authentication keeps API servers from compacting unless they log in as roo
   const kubernetes = { ...healthy, prefixes: [{ prefix: '/registry/pods/', keys: 1, bytes: 1 }] };
   const open = { ...kubernetes, hasAuth: false, needsCertificate: false };
   expect(diagnose(open, ['authentication']).findings).toMatchObject([
-    { remedy: expect.stringMatching(/`--client-cert-auth`$/) as string },
+    { remedy: expect.stringMatching(/`--trusted-ca-file`$/) as string },
   ]);
   const full = {
     ...all({ compactedAtMs: 0, dbSizeBytes: 9900 }),
@@ -4312,3 +4313,48 @@ test('restarts of the first watch excuse no elections of the second', () => {
     problems: [{ severity: 'failure' }],
   });
 });
+
+test('a learner is not promoted while voters have different data', () => {
+  const state = changing({ differsFrom: ['m2'] }, { differsFrom: ['m1'] }, { isLearner: true });
+  const [finding] = diagnose(state, ['learner']).findings;
+  expect([finding?.remedy, finding?.commands]).toEqual([
+    expect.stringMatching(/^Do not promote it\. Remove it/),
+    undefined,
+  ]);
+});
+
+test('a voter that is down may settle which data is right', () => {
+  const state = inGroups(['m1'], ['m2']);
+  const down = { ...member('m9'), id: undefined, unhealthy: 'down', differsFrom: undefined };
+  const remedyOf = (members: ClusterState['members']) =>
+    diagnose({ ...state, members }, ['different-data']).findings[0]?.remedy;
+  expect(remedyOf([...state.members, down])).toContain('once m9 can answer');
+  expect(remedyOf(state.members)).toContain('. Save the data of each');
+});
+
+test.for([
+  [-1, true],
+  [7, false],
+  [undefined, false],
+] as const)(
+  'a full etcd 3.4, compacted to %s, was never compacted: %s',
+  ([compactedRevision, isNever]) => {
+    const full = {
+      compactedAtMs: undefined,
+      compactedRevision,
+      quotaBytes: 1000,
+      dbSizeBytes: 1000,
+    };
+    const alarms = [{ memberId: 'm1-id', alarm: 'NOSPACE' }] as const;
+    const [finding] = diagnose({ ...healthy, ...all(full), alarms }, ['active-alarm']).findings;
+    expect(finding?.remedy.startsWith('Nothing was compacted')).toBe(isNever);
+  },
+);
+
+test.for([true, undefined] as const)(
+  'if the user lacks root (%s), a deletion may be needless',
+  (lacksRoot) => {
+    const state = { ...healthy, ...all({ version: '3.7.3' }), compactTo: undefined, lacksRoot };
+    expect(freeSpace(state).how.includes('again as root')).toBe(lacksRoot === true);
+  },
+);

@@ -75,7 +75,9 @@ function full(state: ClusterState): Problem {
   const isNeverCompacted =
     known.length > 0 &&
     known.every(
-      ({ compactedAtMs, compactedRevision = 0 }) => compactedAtMs === 0 && compactedRevision <= 0,
+      // etcd 3.4 tells only the revision.
+      ({ compactedRevision, compactedAtMs = compactedRevision === undefined ? NaN : 0 }) =>
+        compactedAtMs === 0 && (compactedRevision ?? 0) <= 0,
     );
   const { how, commands, isCompacted } = freeSpace(state, 'NOSPACE');
   // What etcd calls in use includes pages of the last compaction, so only a defragmentation tells.

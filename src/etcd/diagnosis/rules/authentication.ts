@@ -20,7 +20,7 @@ export const authentication: Rule = (state) => {
           severity: 'warning',
           why: `the v2 API of ${listed(withOpenV2)} answers without a login: authentication protects only the keys of the v3 API`,
           remedy:
-            'Turn it off with `--enable-v2=false`. If clients need it, require certificates on every port with `--client-cert-auth`',
+            'Turn it off with `--enable-v2=false`. If clients need it, require certificates on every port with `--client-cert-auth` and `--trusted-ca-file`',
         },
       ],
     };
@@ -55,7 +55,7 @@ export const authentication: Rule = (state) => {
         severity: 'warning',
         why: `whoever reaches a client port${openMembers ? ` of ${listed(openMembers)}` : ''} may read and delete everything`,
         // API servers that log in as a user without the role root stop compacting.
-        remedy: `Give all clients certificates, and require them with \`--client-cert-auth\`${distributionOf(state) ? '' : '. Or give them users, and turn on authentication (https://etcd.io/docs/latest/op-guide/authentication/rbac/)'}`,
+        remedy: `Give all clients certificates, and require them on \`https://\` addresses with \`--client-cert-auth\` and \`--trusted-ca-file\`${distributionOf(state) ? '' : '. Or give them users, and turn on authentication (https://etcd.io/docs/latest/op-guide/authentication/rbac/)'}`,
       },
     ],
     '',
@@ -92,7 +92,7 @@ function openPeerPorts({ members, listed: all = [] }: ClusterState): Problem[] {
       severity: 'warning',
       why: `before 3.6, the plain peer port of ${listed(open.map(({ name }) => name))} lets anybody read and delete everything, unless the member has a peer certificate`,
       remedy:
-        'Use TLS between the members, and require certificates with `--peer-client-cert-auth`',
+        'Use TLS between the members, and require certificates with `--peer-client-cert-auth` and `--peer-trusted-ca-file`',
     },
   ];
 }

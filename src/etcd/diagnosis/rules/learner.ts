@@ -38,6 +38,15 @@ function problemOf(state: ClusterState, member: MemberState): Problem {
       why: `${name} is a learner, and lacks the last ${count(behind)} log entries: it hangs, or is catching up`,
       remedy: 'Do not promote it yet. If it stays behind, read its log and check its disk',
     };
+  const isInDoubt =
+    state.alarms.some(({ alarm }) => alarm === 'CORRUPT') ||
+    state.members.some(({ differsFrom = [] }) => differsFrom.length > 0);
+  if (!isForgotten && isInDoubt)
+    return {
+      ...problem,
+      why: `${name} is a learner, and may have copied a member with wrong data`,
+      remedy: 'Do not promote it. Remove it, and add it again without data once the others agree',
+    };
   if (!isForgotten)
     return {
       ...problem,
