@@ -122,7 +122,14 @@ test.each<Case>([
   {
     finds: ['space'],
     spec: { quotaBytes: 64 * mebibyte },
-    before: (cluster) => write(cluster, 55, mebibyte),
+    before: async (cluster) => {
+      await write(cluster, 55, mebibyte);
+      // etcd acknowledges writes before they are in its database.
+      await until('the database to grow', 10_000, async () => {
+        const { dbSizeBytes } = await cluster.member('m1').admin.status(3000);
+        return dbSizeBytes >= 55 * mebibyte || undefined;
+      });
+    },
   },
   {
     finds: ['active-alarm'],
