@@ -18,7 +18,7 @@ const rulesNamed = async (name: string, prometheus: string) =>
 /** Set if a query, or the rules of an alert, read only jobs of which Prometheus has no series at all, scraped or pushed. */
 export async function whyJobless(condition: Condition): Promise<string | undefined> {
   const { alert, query, prometheus } = condition;
-  if (prometheus === undefined) return undefined;
+  if (prometheus === undefined || /\babsent\w*\s*\(/.test(query ?? '')) return undefined;
   const rules = alert === undefined ? [] : await rulesNamed(alert, prometheus);
   const exprs = query === undefined ? rules.map(({ expr = '' }) => expr) : [query];
   const jobs = [...new Set(exprs.flatMap(selectorsOf).map(jobOf))];
@@ -42,7 +42,7 @@ export async function whyJobless(condition: Condition): Promise<string | undefin
       matchersOf(selector).every((matcher) => matcher.label !== 'job' || accepts(matcher, job)),
     );
   if (!known.success || exprs.flatMap(selectorsOf).some(isKnown)) return undefined;
-  return `Prometheus has no series with ${listed(jobs)}, so ${alert === undefined ? 'the query observes nothing' : `${alert} cannot fire`}`;
+  return `Prometheus has no series with ${listed(jobs)}, so ${alert === undefined ? 'the query observes nothing unless they appear' : `${alert} cannot fire`}`;
 }
 
 /** A stage also takes time to revert its fault, and to wait for a scrape. */

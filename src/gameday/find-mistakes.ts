@@ -1,4 +1,5 @@
 import { Cron } from 'croner';
+import { comparisonOf } from '../alerts/promql.ts';
 import { requirePossible } from '../cluster/attached/guard-faults.ts';
 import { parseEtcdRequest } from '../docker/images/etcd-request.ts';
 import { requireBinaries } from '../docker/images/from-directory.ts';
@@ -8,7 +9,7 @@ import { type Duration, durationMs, formatDuration } from '../lib/duration.ts';
 import { nearest, readParameters } from '../lib/parameters.ts';
 import { exerciseOf } from '../training/exercises.ts';
 import { whyJobless } from './cannot-fire.ts';
-import type { Condition, Plan, Stage } from './plan.ts';
+import { comparison, type Condition, type Plan, type Stage } from './plan.ts';
 import type { Fields, PlanFile } from './read-plan.ts';
 import {
   type Mistake,
@@ -76,24 +77,20 @@ const forbiddenAlert = ({ expectAlert }: Stage, { hypothesis, stopConditions }: 
     : [];
 
 /** In PromQL, a comparison without `bool` drops the values that fail it. */
-const alwaysMet = ({ query = '', is }: Condition): Mistake[] =>
-  is !== undefined &&
-  !/\b(?:or|and|unless)\b/i.test(query) &&
-  query.replaceAll(/\s/g, '').endsWith(is.replace(' ', ''))
-    ? [
-        {
-          at: ['query'],
-          problem: `The query ends with \`${is}\`, so Prometheus drops every value that would break it. Leave that to \`is\`.`,
-        },
-      ]
-    : [];
+function alwaysMet({ query, is = '' }: Condition): Mistake[] {
+  const own = query === undefined ? undefined : comparisonOf(query);
+  const [, operator, limit] = comparison.exec(is) ?? [];
+  if (own === undefined || own.operator !== operator || own.limit !== Number(limit)) return [];
+  const problem = `The query contains \`${is}\`, so Prometheus drops every value that would break it. Leave that to \`is\`.`;
+  return [{ at: ['query'], problem }];
+}
 
 const literalFolder = (field: string, path: string | false | undefined): Mistake[] =>
   path && /\/(?:\w{2,}:|~)(?:\/|$)|\$\{/.test(path)
     ? [
         {
           at: [field],
-          problem: `\`${field}\` is the local folder ${path}: a plan expands no URL, \`~\` or variable here. Write a plain path.`,
+          problem: `\`${field}\` names a local folder: a plan expands no URL, \`~\` or variable here. Write a plain path.`,
         },
       ]
     : [];
@@ -117,17 +114,18 @@ const tooShort = (field: string, value: Duration | undefined, leastMs: number): 
 
 /** The mistakes with their places, for a plan that runs all the same. */
 export async function noticesOf({ plan, placeOf }: PlanFile): Promise<string[]> {
+  const { cluster, hypothesis, stopConditions } = plan;
   // A cluster that the day starts has no series yet.
-  const conditions =
-    typeof plan.cluster === 'string' ? [...plan.hypothesis, ...plan.stopConditions] : [];
-  // The day itself reports a Prometheus that does not answer.
-  const blind = await Promise.all(
-    conditions.map((each) => whyJobless(each).catch(() => undefined)),
+  const lists = typeof cluster === 'string' ? Object.entries({ hypothesis, stopConditions }) : [];
+  const blind = lists.flatMap(([name, all]) =>
+    all.map(async (condition, index): Promise<Mistake[]> => {
+      // The day itself reports a Prometheus that does not answer.
+      const why = await whyJobless(condition).catch(() => undefined);
+      return why === undefined ? [] : [{ at: [name, index], problem: `${why}.` }];
+    }),
   );
-  return [
-    ...(await findMistakes(plan)).map(({ at, problem }) => `${placeOf(at)}: ${problem}`),
-    ...blind.flatMap((why) => (why === undefined ? [] : `${why}.`)),
-  ];
+  const mistakes = await Promise.all([findMistakes(plan), ...blind]);
+  return mistakes.flat().map(({ at, problem }) => `${placeOf(at)}: ${problem}`);
 }
 
 const within = (around: Fields, mistakes: readonly Mistake[]): Mistake[] =>

@@ -286,7 +286,12 @@ test.for([
 });
 
 test.for([
-  ['kube-etcd', ['Prometheus has no series with job="kube-etcd", so the query observes nothing.']],
+  [
+    'kube-etcd',
+    [
+      'hypothesis,0: Prometheus has no series with job="kube-etcd", so the query observes nothing unless they appear.',
+    ],
+  ],
   ['etcd', []],
 ] as const)('a day with a query of the job %s reports %j', async ([job, notices]) => {
   await using server = await prometheusWith({}, ['etcd']);
@@ -308,6 +313,12 @@ test.for([
   expect(points.at(-1)?.problem).toEqual(
     isShort ? expect.stringContaining('Raise `for` of the stage') : undefined,
   );
+});
+
+test('a query may ask whether a job is absent', async () => {
+  await using server = await prometheusWith({}, ['etcd']);
+  const query = 'absent(up{job="migration"})';
+  expect(await whyJobless({ prometheus: server.prometheus, query })).toBeUndefined();
 });
 
 test('a job may exist if Prometheus warns that its list is incomplete', async () => {

@@ -308,6 +308,9 @@ test('a fault on a learner needs one', async () => {
 test.for([
   ['up{job="etcd"} == 1', '== 1', 1],
   ['sum(up) >= 2', '>=2', 1],
+  ['min(up{job="on-and-off"}) >= 1', '>= 1', 1],
+  ['min(up) # must stay >= 1', '>= 1', 0],
+  ['up >= 1', '== 1', 0],
   ['up == bool 1', '== 1', 0],
   ['up == 11', '== 1', 0],
   ['a or up == 1', '== 1', 0],

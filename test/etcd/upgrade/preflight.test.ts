@@ -153,7 +153,7 @@ describe('rejects an upgrade', () => {
       { ...of35('3.5.35'), v2Keys: 'some' },
       '3.6.16',
       'the store of the v2 API has keys, with which 3.6.16 does not start',
-      'Let programs that use them, such as Patroni with `etcd:`, use the API v3 (`etcd3:`). Only then delete them with `ETCDCTL_API=2 etcdctl --endpoints URL rm --recursive KEY` (of 3.5 or older). If `ETCDCTL_API=2 etcdctl user list` or `role list` shows any but the role root, remove them. Restart each member without `--enable-v2`, but with `--snapshot-count=100` (in place of `ETCD_SNAPSHOT_COUNT`, if that is set) until it has written a snapshot, which takes 100 writes, and look with `etcdutl check v2store --data-dir DIR` of etcd 3.5 (3.5.32 or later) on each host. Then confirm with `--v2store-checked`, which has no effect while a member serves keys.',
+      'Let programs that use them, such as Patroni with `etcd:`, use the API v3 (`etcd3:`). Only then delete them with `ETCDCTL_API=2 etcdctl --endpoints URL rm --recursive KEY` (of 3.5 or older). If `ETCDCTL_API=2 etcdctl user list` or `role list` shows any but the role root, remove them. If that needs a login, first run `auth disable` as root, which opens the v2 API to every client. Restart each member without `--enable-v2`, but with `--snapshot-count=100` (in place of `ETCD_SNAPSHOT_COUNT`, if that is set) until it has written a snapshot, which takes 100 writes, and look with `etcdutl check v2store --data-dir DIR` of etcd 3.5 (3.5.32 or later) on each host. Then confirm with `--v2store-checked`, which has no effect while a member serves keys.',
     ],
     // github.com/patroni/patroni/issues/3279
     [

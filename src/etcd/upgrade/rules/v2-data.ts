@@ -17,7 +17,7 @@ const moveClients =
 
 /** 3.6 takes them for data, too. It ignores the role `root`, which cannot be removed. */
 const removeUsers =
-  'If `ETCDCTL_API=2 etcdctl user list` or `role list` shows any but the role root, remove them.';
+  'If `ETCDCTL_API=2 etcdctl user list` or `role list` shows any but the role root, remove them. If that needs a login, first run `auth disable` as root, which opens the v2 API to every client.';
 
 /** Whether the change ends a v2 API that nobody had to switch on. */
 export const turnsV2Off = (from: string, to: string): boolean =>
@@ -44,7 +44,7 @@ export const v2Data: Rule = ({ clusterVersion, members, v2Keys = 'none' }, to) =
   if (v2Keys === 'locked')
     return refuse(
       `has users, with which ${to} does not start, and may have keys`,
-      `${moveClients}. Then run \`ETCDCTL_API=2 etcdctl -u root auth disable\` (of 3.5 or older), and this command again.`,
+      `${moveClients}. Then run \`ETCDCTL_API=2 etcdctl -u root auth disable\` (of 3.5 or older), which opens the v2 API to every client, and run this command again.`,
     );
   if (v2Keys === 'served' || (v2Keys === 'none' && members.some(servesV2)))
     return refuse(
