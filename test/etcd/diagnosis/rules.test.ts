@@ -4358,3 +4358,11 @@ test.for([true, undefined] as const)(
     expect(freeSpace(state).how.includes('again as root')).toBe(lacksRoot === true);
   },
 );
+
+test('a time without a leader names its member only if it is one', () => {
+  const lost = { leaderlessMs: 9000 };
+  const namedIn = (state: ClusterState) =>
+    diagnose(state, ['unhealthy-member']).findings.map((finding) => finding.member);
+  expect(namedIn(changing({}, lost))).toEqual(['m2']);
+  expect(namedIn(changing({}, lost, lost))).toEqual([undefined]);
+});

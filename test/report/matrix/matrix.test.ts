@@ -645,3 +645,9 @@ test('says how to get rid of an unfinished run that no plan would repeat', () =>
   expect(notesOf(killed())).toEqual([]);
   expect(notesOf(held(), violated(2))).toEqual([]);
 });
+
+test('the headline does not call a game day failed that passed', () => {
+  const days = [{ kind: 'game-day' as const, id: 'a', progress: 1, problems: [], gaps: [] }];
+  const { headline } = matrixOf({ planned: new Map(), runs: [], isWhole: true, days });
+  expect(headline).toBe('1 game day without drills.');
+});
