@@ -170,7 +170,7 @@ async function recover(client: EtcdClient, given: Flags): Promise<number> {
     );
   } else if (clusterId === undefined && members && (await hasNoneOf(client, members)))
     warnings.write(
-      'drill: Warning: this cluster has none of the members in the backup: unless it was restored or they were all replaced since, the backup is of another cluster.\n',
+      'drill: Warning: the backup may come from another cluster: none of the members in the backup belong to this one. That is expected after a restore, or if you have replaced every member.\n',
     );
   const losses = noLosses();
   const plan = { revision, given, wanted: 0, leased: 0, doomed: 0, needsBoth: false };

@@ -12,3 +12,8 @@ export function mostAgreeing({
       known.filter(({ id = '' }) => !differsFrom.includes(id)).length > voters / 2,
   );
 }
+
+/** Whether etcd or drill has found that the members have different data. */
+export const hasOtherData = ({ alarms, members }: ClusterState): boolean =>
+  alarms.some(({ alarm }) => alarm === 'CORRUPT') ||
+  members.some(({ differsFrom = [] }) => differsFrom.length > 0);

@@ -4366,3 +4366,9 @@ test('a time without a leader names its member only if it is one', () => {
   expect(namedIn(changing({}, lost))).toEqual(['m2']);
   expect(namedIn(changing({}, lost, lost))).toEqual([undefined]);
 });
+
+test('a learner is not promoted during the alarm CORRUPT', () => {
+  const alarms = [{ memberId: '0', alarm: 'CORRUPT' }] as const;
+  const state = { ...changing({}, {}, { isLearner: true }), alarms };
+  expect(diagnose(state, ['learner']).findings[0]?.remedy).toMatch(/^Do not promote it\./);
+});

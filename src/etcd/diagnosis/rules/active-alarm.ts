@@ -76,8 +76,10 @@ function full(state: ClusterState): Problem {
     known.length > 0 &&
     known.every(
       // etcd 3.4 tells only the revision.
-      ({ compactedRevision, compactedAtMs = compactedRevision === undefined ? NaN : 0 }) =>
-        compactedAtMs === 0 && (compactedRevision ?? 0) <= 0,
+      ({ compactedAtMs, compactedRevision }) =>
+        compactedRevision === undefined
+          ? compactedAtMs === 0
+          : compactedRevision <= 0 && !compactedAtMs,
     );
   const { how, commands, isCompacted } = freeSpace(state, 'NOSPACE');
   // What etcd calls in use includes pages of the last compaction, so only a defragmentation tells.

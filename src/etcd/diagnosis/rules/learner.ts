@@ -2,6 +2,7 @@ import { count } from '../../../report/format.ts';
 import { hasFlaw } from '../../releases/releases.ts';
 import { etcdctl, replacement } from '../commands.ts';
 import { entriesBehind } from '../compare-members.ts';
+import { hasOtherData } from '../most-agreeing.ts';
 import type { Problem, Rule } from '../rule.ts';
 import type { ClusterState, MemberState } from '../state.ts';
 import { peerAddress } from './peer-address.ts';
@@ -38,10 +39,7 @@ function problemOf(state: ClusterState, member: MemberState): Problem {
       why: `${name} is a learner, and lacks the last ${count(behind)} log entries: it hangs, or is catching up`,
       remedy: 'Do not promote it yet. If it stays behind, read its log and check its disk',
     };
-  const isInDoubt =
-    state.alarms.some(({ alarm }) => alarm === 'CORRUPT') ||
-    state.members.some(({ differsFrom = [] }) => differsFrom.length > 0);
-  if (!isForgotten && isInDoubt)
+  if (!isForgotten && hasOtherData(state))
     return {
       ...problem,
       why: `${name} is a learner, and may have copied a member with wrong data`,

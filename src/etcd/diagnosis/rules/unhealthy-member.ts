@@ -12,6 +12,7 @@ import { listed } from '../../../lib/listed.ts';
 import { drillCommand, etcdctl, listedAs, replacement } from '../commands.ts';
 import { standstillOf } from '../compare-members.ts';
 import { distributionOf } from '../distribution.ts';
+import { hasOtherData } from '../most-agreeing.ts';
 import { pastOutages } from '../past-outages.ts';
 import { bridges, peerLinks } from '../peer-links.ts';
 import { refusedByClients } from './announced-address.ts';
@@ -40,10 +41,7 @@ export const unhealthyMember: Rule = (state) => {
     ...pastOutages(state).filter(({ member }) => sick.every(({ name }) => name !== member)),
   ];
   // A member that has other data or keeps restarting counts for no majority, and other rules say it already.
-  const hasOtherData =
-    state.alarms.some(({ alarm }) => alarm === 'CORRUPT') ||
-    members.some(({ differsFrom = [] }) => differsFrom.length > 0);
-  if (hasOtherData || members.some(keepsRestarting)) return { problems };
+  if (hasOtherData(state) || members.some(keepsRestarting)) return { problems };
   const needed = bridges(state);
   const may =
     needed.length > 0
