@@ -1,6 +1,7 @@
+import { distance } from 'fastest-levenshtein';
 import { z } from 'zod';
 import { accepts } from '../alerts/matcher.ts';
-import { matchersOf, selectorsOf } from '../alerts/promql.ts';
+import { matchersOf, metricOf, selectorsOf } from '../alerts/promql.ts';
 import { get } from '../alerts/prometheus.ts';
 import { durationMs, formatDuration } from '../lib/duration.ts';
 import { listed } from '../lib/listed.ts';
@@ -9,40 +10,60 @@ import type { Condition, Stage } from './plan.ts';
 import { jobOf } from './scrape-times.ts';
 
 const readsClock = /\b(?:time|minute|hour|month|year|days?_\w+)\s*\(/;
-/** With `remote_read`, a warning says that jobs are left out. */
-const jobNames = z.object({ data: z.array(z.string()), warnings: z.tuple([]).optional() });
+/** With `remote_read`, a warning says that values are left out. */
+const labelValues = z.object({ data: z.array(z.string()), warnings: z.tuple([]).optional() });
 
 const rulesNamed = async (name: string, prometheus: string) =>
   ((await rulesFor(name, prometheus)) ?? []).filter((rule) => rule.name === name);
 
-/** Set if a query, or the rules of an alert, read only jobs of which Prometheus has no series at all, scraped or pushed. */
-export async function whyJobless(condition: Condition): Promise<string | undefined> {
+/** Set if a query, or the rules of an alert, read only misspelt metrics of etcd, or jobs without any series. */
+export async function whyBlind(condition: Condition): Promise<string | undefined> {
   const { alert, query, prometheus } = condition;
   if (prometheus === undefined || /\babsent\w*\s*\(/.test(query ?? '')) return undefined;
   const rules = alert === undefined ? [] : await rulesNamed(alert, prometheus);
   const exprs = query === undefined ? rules.map(({ expr = '' }) => expr) : [query];
-  const jobs = [...new Set(exprs.flatMap(selectorsOf).map(jobOf))];
+  const selectors = exprs.flatMap(selectorsOf);
   // Without series, only the clock changes a result. With `absent`, the alert is active already.
   const mayFire = rules.some(
     ({ active, isUnevaluated, expr = '' }) =>
       active.length > 0 || isUnevaluated === true || readsClock.test(expr),
   );
-  if (jobs.length === 0 || mayFire) return undefined;
+  if (selectors.length === 0 || mayFire) return undefined;
   // A rule may set the label, and write series only during a fault.
-  const isWritten =
-    exprs.flatMap(selectorsOf).some(isAlerts) ||
-    (await recordedBehind(prometheus, exprs)).length > 0;
-  if (isWritten) return undefined;
-  // These are of all time, so offsets and ranges do not matter. Not every server lists them.
-  const known = jobNames.safeParse(
-    await get(prometheus, 'api/v1/label/job/values').catch(() => undefined),
+  if (selectors.some(isAlerts) || (await recordedBehind(prometheus, exprs)).length > 0)
+    return undefined;
+  const [jobs, metrics = []] = await Promise.all([
+    valuesOf(prometheus, 'job'),
+    valuesOf(prometheus, '__name__', `?match[]=${encodeURIComponent('{__name__=~"etcd_.+"}')}`),
+  ]);
+  const lacks = selectors.flatMap(
+    (selector) => unknownJob(selector, jobs) ?? misspelt(metricOf(selector), metrics) ?? [],
   );
-  const isKnown = (selector: string): boolean =>
-    ['', ...(known.data?.data ?? [])].some((job) =>
-      matchersOf(selector).every((matcher) => matcher.label !== 'job' || accepts(matcher, job)),
-    );
-  if (!known.success || exprs.flatMap(selectorsOf).some(isKnown)) return undefined;
-  return `Prometheus has no series with ${listed(jobs)}, so ${alert === undefined ? 'the query observes nothing unless they appear' : `${alert} cannot fire`}`;
+  if (lacks.length < selectors.length) return undefined;
+  return `Prometheus has no series ${listed([...new Set(lacks)])}, so ${alert === undefined ? 'the query observes nothing' : `${alert} cannot fire`}`;
+}
+
+/** These are of all time, so offsets and ranges do not matter. Not every server lists them. */
+const valuesOf = async (prometheus: string, label: string, filter = '') =>
+  labelValues.safeParse(
+    await get(prometheus, `api/v1/label/${label}/values${filter}`).catch(() => undefined),
+  ).data?.data;
+
+function unknownJob(selector: string, jobs: readonly string[] | undefined): string | undefined {
+  const matchers = matchersOf(selector).filter(({ label }) => label === 'job');
+  const isSelected = (job: string): boolean => matchers.every((each) => accepts(each, job));
+  return jobs && !['', ...jobs].some(isSelected) ? `with ${jobOf(selector)}` : undefined;
+}
+
+/** Releases move metrics out of `etcd_debugging`, and people forget the suffix. */
+const stemOf = (metric: string): string =>
+  metric.replaceAll(/(?<=^etcd)_debugging|_(?:total|bucket)$/g, '');
+
+/** A counter of failures may never have existed, so only a name that is almost that of another metric counts. */
+function misspelt(metric: string, known: readonly string[]): string | undefined {
+  if (!metric.startsWith('etcd_') || known.includes(metric)) return undefined;
+  const meant = known.find((each) => distance(stemOf(each), stemOf(metric)) <= 2);
+  return meant && `named ${metric} (it has ${meant})`;
 }
 
 /** A stage also takes time to revert its fault, and to wait for a scrape. */

@@ -20,7 +20,7 @@ import { neverStarted } from '../etcd/find-members.ts';
 import { faultNamed } from '../faults/registry.ts';
 import { durationMs, formatDuration } from '../lib/duration.ts';
 import { messageOf } from '../lib/errors.ts';
-import { whyJobless, whyTooSlow } from './cannot-fire.ts';
+import { whyBlind, whyTooSlow } from './cannot-fire.ts';
 import { type Reading, read, silentWithoutRule } from './conditions.ts';
 import { dataAgeMs, nothingScraped } from './data-age.ts';
 import { silence } from './expect-alert.ts';
@@ -82,7 +82,7 @@ async function readScraped(...[condition, pauses]: Parameters<typeof read>): Pro
   const reading = await read(condition, pauses);
   if (reading.state !== 'holds') return reading;
   const isBlind = (await dataAgeMs(condition)) === Infinity;
-  const value = isBlind ? nothingScraped : await whyJobless(condition).catch(messageOf);
+  const value = isBlind ? nothingScraped : await whyBlind(condition).catch(messageOf);
   return value === undefined ? reading : { state: 'no data', value };
 }
 

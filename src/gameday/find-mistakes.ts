@@ -8,7 +8,7 @@ import { advice } from '../lib/advice.ts';
 import { type Duration, durationMs, formatDuration } from '../lib/duration.ts';
 import { nearest, readParameters } from '../lib/parameters.ts';
 import { exerciseOf } from '../training/exercises.ts';
-import { whyJobless } from './cannot-fire.ts';
+import { whyBlind } from './cannot-fire.ts';
 import { comparison, type Condition, type Plan, type Stage } from './plan.ts';
 import type { Fields, PlanFile } from './read-plan.ts';
 import {
@@ -95,6 +95,17 @@ const literalFolder = (field: string, path: string | false | undefined): Mistake
       ]
     : [];
 
+const durationAsText = ({ pause = '', for: length }: Stage): Mistake[] =>
+  length === undefined && /^(?:[\d.]+ ?(?:s|m|min|h) ?)+$/.test(pause)
+    ? [
+        {
+          at: ['pause'],
+          problem:
+            '`pause` is a text for people, so this stage waits 10 min. Set its length with `for`.',
+        },
+      ]
+    : [];
+
 const withoutSlash = (url: string): string => url.replace(/\/$/, '');
 
 /** The writes that measure a gap are 200 ms apart. */
@@ -120,7 +131,7 @@ export async function noticesOf({ plan, placeOf }: PlanFile): Promise<string[]> 
   const blind = lists.flatMap(([name, all]) =>
     all.map(async (condition, index): Promise<Mistake[]> => {
       // The day itself reports a Prometheus that does not answer.
-      const why = await whyJobless(condition).catch(() => undefined);
+      const why = await whyBlind(condition).catch(() => undefined);
       return why === undefined ? [] : [{ at: [name, index], problem: `${why}.` }];
     }),
   );
@@ -136,6 +147,7 @@ async function mistakesIn(stage: Stage): Promise<Mistake[]> {
   const found = [
     ...uselessFields(stage),
     ...literalFolder('backup', stage.backup),
+    ...durationAsText(stage),
     ...tooShort('for', stage.for, leastStageMs),
     ...within(['expectAlert'], tooShort('within', stage.expectAlert?.within, leastStageMs)),
   ];

@@ -184,9 +184,15 @@ export function judgeDay(
       if (['passed', 'failed', 'cleanup-failed'].includes(state)) return [];
       return [state === 'inconclusive' ? `${title} was inconclusive` : `${title} did not end`];
     }),
-    ...hypothesis.flatMap(({ title, doubtful = [], missing }) => [
+    ...hypothesis.flatMap(({ title, value, doubtful = [], missing }) => [
       ...(doubtful.length === 0 ? [] : [`the hypothesis did not hold, ${byGap}: ${title}`]),
-      ...(missing.length === 0 ? [] : [`the hypothesis had no data for a while: ${title}`]),
+      ...missing
+        .slice(0, 1)
+        .map(({ fromMs, toMs }) =>
+          fromMs === 0 && toMs === undefined
+            ? `the hypothesis had no data: ${title} (${value})`
+            : `the hypothesis had no data for a while: ${title}`,
+        ),
     ]),
   ];
   const reasons = [...failures, ...unknown];

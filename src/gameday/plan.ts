@@ -31,6 +31,8 @@ const number = String.raw`[+-]?(?:(?:\d+\.?\d*|\.\d+)(?:e[+-]?\d+)?|Inf)`;
 /** A comparison such as `>= 1`, in two groups. */
 export const comparison = new RegExp(`^(>=|<=|>|<|==|!=) ?(${number})$`);
 
+const noComparison = 'expected a comparison such as ">= 1"';
+
 /** What must hold. */
 export const condition = z
   .strictObject({
@@ -38,7 +40,7 @@ export const condition = z
     maxGap: duration.optional().describe('check: the longest pause between two writes; default 2s'),
     prometheus: z.url().optional().describe('The address of a Prometheus server'),
     query: text.optional().describe('A PromQL query; every value of its result must satisfy `is`'),
-    is: z.string().regex(comparison, 'expected a comparison such as ">= 1"').optional(),
+    is: z.string(noComparison).regex(comparison, noComparison).optional(),
     alert: text.optional().describe('An alert that must not fire'),
   })
   .superRefine(oneOf('check', 'query', 'alert'))

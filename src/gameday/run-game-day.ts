@@ -8,6 +8,7 @@ import { DrillError, exitCode, messageOf } from '../lib/errors.ts';
 import { drillVersion } from '../lib/version.ts';
 import { sleep } from '../lib/wait.ts';
 import { sentenceCase } from '../report/format.ts';
+import { whyBlind } from './cannot-fire.ts';
 import { read } from './conditions.ts';
 import { dataAgeMs } from './data-age.ts';
 import { comparesTimes, expressionsOf, lagMs, lingersMs, offsetsMs, rangeMs } from './look-back.ts';
@@ -160,6 +161,8 @@ export async function runGameDay(
       comparesTimes,
       expressionsOf,
       scrapeGap,
+      // The day has reported a Prometheus that does not answer.
+      whyBlind: (condition) => whyBlind(condition).catch(() => undefined),
       lastWriteMs: () => writes.lastWriteMs(),
       perform: (stage) => performStage(stage, place, stop.signal),
       continued() {

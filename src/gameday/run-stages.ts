@@ -69,6 +69,8 @@ export interface StageContext {
     mayStayDown: boolean,
     mostSteps?: number,
   ) => Promise<ScrapeGap | undefined>;
+  /** Why a condition cannot have observed anything. */
+  readonly whyBlind: (condition: Condition) => Promise<string | undefined>;
   /** When the cluster last acknowledged a write. */
   readonly lastWriteMs: () => number;
   /** Runs a stage that is not a pause. */
@@ -117,8 +119,18 @@ export async function runStages(given: StageContext): Promise<void> {
     watching.abort();
     await watched;
   }
+  if (!stop.signal.aborted) await markBlind(context);
   const { aborted, reason } = stop.signal;
   Object.assign(day, judgeDay(day, aborted ? String(reason) : undefined));
+}
+
+/** Series may appear only with a fault, so only the end of the day shows that a condition had none. */
+async function markBlind({ plan, day, whyBlind }: StageContext): Promise<void> {
+  const reasons = await Promise.all(plan.hypothesis.map(whyBlind));
+  day.hypothesis = day.hypothesis.map((shown, index) => {
+    const value = reasons[index];
+    return value ? { ...shown, state: 'no data', value, missing: [{ fromMs: 0 }] } : shown;
+  });
 }
 
 /** An alert that is about to fire would be blamed on the first fault. */

@@ -203,7 +203,9 @@ async function gapOf(
     hasRange && metricOf(selector) === 'up'
       ? `${before} == 1`
       : `${before} unless on (job, instance) ${selector}`;
-  const down = mayStayDown ? 0 : (await query(prometheus, lost)).values.length;
+  // Alerts come and go, so they do not tell which targets count.
+  const onlyJobs = isAlerts(selector);
+  const down = mayStayDown || onlyJobs ? 0 : (await query(prometheus, lost)).values.length;
   const some = (count: number) => `${count} of ${amount(atStart, 'target')} of ${selector}`;
   if (down > 0) return { kind: 'ongoing', text: `Prometheus still cannot scrape ${some(down)}` };
   // A gap may have begun long before, so only the end shows which jobs have the series.
@@ -235,6 +237,7 @@ async function gapOf(
         unreached: dark,
       });
   }
+  if (onlyJobs) return worstOf(gaps);
   // One job may also scrape other clusters, or other programs. Targets that left its discovery have no `up`.
   const failing = await countsOf(`count(${behind}) > 1 unless on () (${seen})`);
   const back = `up and on (job, instance) ${selector} and on (job, instance) last_over_time(${selector}[5m] offset ${seconds}s)`;

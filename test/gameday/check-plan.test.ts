@@ -10,7 +10,7 @@ import { type Lacks, lacksOfHost } from '../../src/cluster/attached/limits.ts';
 import type { HostEtcd } from '../../src/cluster/attached/host-etcd.ts';
 import { identifyMembers } from '../../src/cluster/attached/identify-members.ts';
 import { noticesOf } from '../../src/gameday/find-mistakes.ts';
-import { whyJobless } from '../../src/gameday/cannot-fire.ts';
+import { whyBlind } from '../../src/gameday/cannot-fire.ts';
 import {
   backupNeededAtMs,
   checkOwnCluster,
@@ -262,7 +262,7 @@ async function prometheusWith(
     const hasValue = asked === 'time()' || asked.includes('timestamp(up)');
     const result = hasValue ? [{ value: [0, '1000'] }] : [];
     response.end(
-      JSON.stringify({ data: url.endsWith('/values') ? jobs : { groups, result }, warnings }),
+      JSON.stringify({ data: url.includes('/values') ? jobs : { groups, result }, warnings }),
     );
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
@@ -281,16 +281,14 @@ test.for([
   ['(sum(errors{job="vector-db"}) or vector(0)) > 5', [], true],
 ] as const)('the rule %s with the jobs %j cannot fire: %s', async ([query, known, isBlind]) => {
   await using server = await prometheusWith({ query }, known);
-  const why = await whyJobless({ prometheus: server.prometheus, alert: 'Down' });
+  const why = await whyBlind({ prometheus: server.prometheus, alert: 'Down' });
   expect(why !== undefined).toBe(isBlind);
 });
 
 test.for([
   [
     'kube-etcd',
-    [
-      'hypothesis,0: Prometheus has no series with job="kube-etcd", so the query observes nothing unless they appear.',
-    ],
+    ['hypothesis,0: Prometheus has no series with job="kube-etcd", so the query observes nothing.'],
   ],
   ['etcd', []],
 ] as const)('a day with a query of the job %s reports %j', async ([job, notices]) => {
@@ -318,7 +316,7 @@ test.for([
 test('a query may ask whether a job is absent', async () => {
   await using server = await prometheusWith({}, ['etcd']);
   const query = 'absent(up{job="migration"})';
-  expect(await whyJobless({ prometheus: server.prometheus, query })).toBeUndefined();
+  expect(await whyBlind({ prometheus: server.prometheus, query })).toBeUndefined();
 });
 
 test('a job may exist if Prometheus warns that its list is incomplete', async () => {
@@ -327,13 +325,13 @@ test('a job may exist if Prometheus warns that its list is incomplete', async ()
     [],
     ['not implemented'],
   );
-  expect(await whyJobless({ prometheus: server.prometheus, alert: 'Down' })).toBeUndefined();
+  expect(await whyBlind({ prometheus: server.prometheus, alert: 'Down' })).toBeUndefined();
 });
 
 test('an alert on a missing job can fire if it is pending', async () => {
   const alerts = [{ state: 'pending', labels: {}, value: '1', activeAt: '2026-01-01T00:00:00Z' }];
   await using server = await prometheusWith({ query: 'absent(up{job="etcd"})', alerts }, []);
-  expect(await whyJobless({ prometheus: server.prometheus, alert: 'Down' })).toBeUndefined();
+  expect(await whyBlind({ prometheus: server.prometheus, alert: 'Down' })).toBeUndefined();
 });
 
 test('rejects a hypothesis whose alert reads a job that does not exist', async () => {
@@ -359,4 +357,27 @@ test.for([
   const expectAlert = { prometheus: server.prometheus, name: 'Down', within: '1m' };
   const [, alert] = await checkOwnCluster(planOf({ pause: 'Wait', expectAlert }), 3);
   expect(alert?.problem).toEqual(problem && expect.stringMatching(problem));
+});
+
+test.for([
+  ['etcd_server_has_leadr', 'etcd_server_has_leader'],
+  ['etcd_server_proposals_failed', 'etcd_server_proposals_failed_total'],
+  ['etcd_debugging_mvcc_put_total', 'etcd_mvcc_put_total'],
+  ['etcd_server_has_leader', undefined],
+  ['etcd_network_peer_sent_failures_total', undefined],
+  ['http_5xx_total', undefined],
+  ['etcd_server_has_leadr or etcd_mvcc_put_total', undefined],
+] as const)('a query of %s means %s', async ([read, meant]) => {
+  await using server = await prometheusWith({}, [
+    'etcd_server_has_leader',
+    'etcd_server_proposals_failed_total',
+    'etcd_mvcc_put_total',
+    'etcd_network_peer_sent_bytes_total',
+    'http_2xx_total',
+  ]);
+  const query = `count(${read}) or vector(0)`;
+  expect(await whyBlind({ prometheus: server.prometheus, query })).toBe(
+    meant &&
+      `Prometheus has no series named ${read} (it has ${meant}), so the query observes nothing`,
+  );
 });

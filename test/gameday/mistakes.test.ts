@@ -328,3 +328,12 @@ test.for([
   const backup = resolve('/plans', name);
   expect(await findMistakes(plan({ backup, stages: [{ backup }] }))).toHaveLength(length);
 });
+
+test.for([
+  [{ pause: '5m' }, 1],
+  [{ pause: '1h 30 min' }, 1],
+  [{ pause: '5m', for: '5m' }, 0],
+  [{ pause: 'Talk for 5m' }, 0],
+] as const)('the pause %j has %i mistakes', async ([stage, length]) => {
+  expect(await findMistakes(plan({ stages: [stage] }))).toHaveLength(length);
+});

@@ -79,6 +79,7 @@ async function hold(
         return { kind, text: 'a gap', untried: [{ fromMs: -lastedMs, toMs: 0 }] };
       return kind && { kind: mayStayDown && kind === 'ongoing' ? 'some' : kind, text: 'a gap' };
     },
+    whyBlind: async ({ query }: Condition) => (query === 'typo' ? 'no series' : undefined),
     lastWriteMs: () => lastWriteMs(clock.nowMs()),
     async perform({ backup }: Stage): Promise<StageEnd> {
       if (backup !== undefined) return { state: 'passed' };
@@ -752,3 +753,12 @@ test.for([
     }
   },
 );
+
+test('a day is inconclusive if its hypothesis never had a series', async () => {
+  const blind = [{ query: 'typo' }];
+  const { day } = await hold(() => holds, undefined, undefined, undefined, undefined, blind);
+  expect(day).toMatchObject({
+    state: 'inconclusive',
+    reason: 'The hypothesis had no data: writes (no series)',
+  });
+});

@@ -32,7 +32,7 @@ async function gapWith(
     const counts =
       asked.includes('code="own"') || asked.includes('timestamp(')
         ? [0]
-        : asked.includes('ALERTS')
+        : asked.includes('ALERTS{alertname')
           ? [0]
           : asked.includes('job=')
             ? ofJob
@@ -369,3 +369,11 @@ test.for(['2.42', '2.31'])(
     });
   },
 );
+
+test.for([
+  [[3, 1, 3], undefined],
+  [[3, 0, 3], 'job'],
+] as const)('alerts that come and go are no gap, but a job with %j is: %s', async ([job, kind]) => {
+  const query = 'count(ALERTS{severity="page"}) or vector(0)';
+  expect((await gapWith([2, 0, 2], job, 1, { query }))?.kind).toBe(kind);
+});

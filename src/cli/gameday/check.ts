@@ -96,10 +96,9 @@ async function engineFindings({ cluster, stages }: Plan): Promise<Precondition[]
 async function findingsOnRunning(plan: Plan, cluster: string): Promise<Precondition[]> {
   try {
     const members = await membersIn(cluster);
-    const problem = await backupProblem(plan, cluster, members).catch(messageOf);
     const login = loginOf({ on: cluster }, process.env);
     return [
-      { what: 'Backup', problem },
+      await backupFinding(plan, cluster, members),
       ...(await checkPlan(plan, members, login, specOf(members).electionMs)),
     ];
   } catch (error) {
@@ -107,16 +106,21 @@ async function findingsOnRunning(plan: Plan, cluster: string): Promise<Precondit
   }
 }
 
-/** Throws if there is no backup that the day could use now. */
-async function backupProblem(
+/** Whether there is a backup that the day could use now. */
+async function backupFinding(
   plan: Plan,
   cluster: string,
   members: readonly SurveyedMember[],
-): Promise<string | undefined> {
+): Promise<Precondition> {
   const { backup } = plan;
   const neededAtMs = await backupNeededAtMs(plan);
-  if (backup === false || neededAtMs === undefined) return undefined;
-  await requireBackup(members, cluster, { backup }, 'set `backup: false` in the plan');
-  const newest = await newestOf(await backupsIn(backup), identityOf(members));
-  return newest && expiryProblem(newest, neededAtMs, Date.now());
+  if (backup === false || neededAtMs === undefined)
+    return { what: 'No earlier backup is required' };
+  try {
+    await requireBackup(members, cluster, { backup }, 'set `backup: false` in the plan');
+    const newest = await newestOf(await backupsIn(backup), identityOf(members));
+    return { what: 'Backup', problem: newest && expiryProblem(newest, neededAtMs, Date.now()) };
+  } catch (error) {
+    return { what: 'Backup', problem: messageOf(error) };
+  }
 }
