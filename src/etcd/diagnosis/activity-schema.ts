@@ -30,7 +30,7 @@ export const activity = z.object({
   late: z.number().optional(),
   /** Share of the time in which one of these answers was very late. */
   stalled: z.number().optional(),
-  /** The mean time of drill's latest linearizable reads, if all were answered. */
+  /** The mean time of drill's latest linearizable reads without the slowest, if all were answered. */
   quorumReadMs: z.number().optional(),
   /** Share of the time in which one of them waited for a second or more. */
   readsStalled: z.number().optional(),

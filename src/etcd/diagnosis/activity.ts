@@ -42,7 +42,11 @@ export function activityBetween(
   // Longer ones may also have waited for a lost packet.
   const lateAnswers = answersMs.filter((ms) => ms - wayMs >= leastLateMs && ms - wayMs < stallMs);
   const readsMs = ownReads.map(({ ms }) => Math.max(0, ms - wayMs));
-  const latestMs = readsMs.slice(-latestReads);
+  // One cut delays one read, and a slow network many.
+  const latestMs = readsMs
+    .slice(-latestReads)
+    .toSorted((a, b) => a - b)
+    .slice(0, readsMs.length > 1 ? -1 : 1);
   const answered = ownReads.filter(({ isAnswered }) => isAnswered);
   const shareOf = (times: readonly number[]): number =>
     Math.min(1, total(times) / (1000 * seconds));

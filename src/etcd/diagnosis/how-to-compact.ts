@@ -1,3 +1,4 @@
+import { sentenceCase } from '../../report/format.ts';
 import { inConfigFile } from './distribution.ts';
 import { apiServersCompact, kubernetesSeconds, lastCompaction } from './retention.ts';
 import { quotaOf } from './member-quota.ts';
@@ -13,14 +14,16 @@ const leastSeconds = 10;
 
 /** A sentence without its end. */
 export function howToCompact(state: ClusterState): string {
-  if (!apiServersCompact(state))
-    return `Start all members with ${compactingFlags(state)} ${inConfigFile}`;
+  if (!apiServersCompact(state)) return sentenceCase(startCompacting(state));
   const { compactedAtMs, quietMs = Infinity } = lastCompaction(state) ?? {};
   const isOnSchedule = compactedAtMs && quietMs / 1000 < 2 * kubernetesSeconds;
   return isOnSchedule
     ? 'Find the client that writes so much, or shorten `--etcd-compaction-interval` of the API servers'
     : `Find out why the API servers do not compact, as they do every 5 minutes unless \`--etcd-compaction-interval\` is 0${state.hasAuth === true ? ', or their user lacks the role `root`' : ''}`;
 }
+
+export const startCompacting = (state: ClusterState): string =>
+  `start all members with ${compactingFlags(state)} ${inConfigFile}`;
 
 /**
  * The flags for compactions that make room before the database is full. With the mode `revision`, etcd reads a time as a

@@ -113,7 +113,7 @@ test('does not count its own reads as those of clients', () => {
   const own = [2, 150, 150].map((ms) => ({ ms, isAnswered: true }));
   const first = { atMs: 0, metrics: {} };
   const activity = activityBetween(first, { atMs: 1000, metrics }, [1], first, own);
-  expect(activity).toMatchObject({ reads: 37, slowRequests: 1, quorumReadMs: 299 / 3 });
+  expect(activity).toMatchObject({ reads: 37, slowRequests: 1, quorumReadMs: 75 });
 });
 
 test('its own reads do not hide those in transactions', () => {
@@ -159,4 +159,11 @@ test.for([
   const reading = { atMs: 0, metrics: {} };
   const activity = activityBetween(reading, { ...reading, atMs: 40_000 }, [0], reading, reads);
   expect(activity?.quorumReadMs).toBe(ms);
+});
+
+test('one read that waited for a cut does not make reads slow', () => {
+  const reads = [2, 4000, 2, 2].map((ms) => ({ ms, isAnswered: true }));
+  const reading = { atMs: 0, metrics: {} };
+  const activity = activityBetween(reading, { ...reading, atMs: 40_000 }, [0], reading, reads);
+  expect(activity?.quorumReadMs).toBe(2);
 });

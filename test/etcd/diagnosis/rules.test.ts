@@ -253,7 +253,9 @@ test('a member that restarted since the last compaction does not lack compaction
   const full = all({ dbSizeBytes: 9900, compactedAtMs: 0, compactedRevision: 19_000 });
   const alarms = [{ memberId: 'x', alarm: 'NOSPACE' }] as const;
   expect(diagnose({ ...healthy, ...full, alarms }, ['active-alarm']).findings).toMatchObject([
-    { remedy: 'Free space in this order' },
+    {
+      remedy: expect.stringMatching(/^Free space in this order\. Unless .*--auto-compaction-mode/),
+    },
   ]);
 });
 
@@ -4371,4 +4373,15 @@ test('a learner is not promoted during the alarm CORRUPT', () => {
   const alarms = [{ memberId: '0', alarm: 'CORRUPT' }] as const;
   const state = { ...changing({}, {}, { isLearner: true }), alarms };
   expect(diagnose(state, ['learner']).findings[0]?.remedy).toMatch(/^Do not promote it\./);
+});
+
+test('the advised backup is not of the member whose data differs', () => {
+  const members = healthy.members.map((each) => ({
+    ...each,
+    differsFrom: each.name === 'm1' ? ['m2-id', 'm3-id'] : ['m1-id'],
+  }));
+  const state = { ...healthy, members, clusterFile: 'c.yaml', backupAt: null };
+  expect(diagnose(state, ['backup']).findings[0]?.commands).toEqual([
+    'drill backup --to backups --endpoints 10.0.0.2:2379',
+  ]);
 });

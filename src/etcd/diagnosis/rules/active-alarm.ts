@@ -4,9 +4,9 @@ import { answering, etcdctl, patiently, replacements } from '../commands.ts';
 import { howToRaiseQuota } from '../distribution.ts';
 import { freeSpace } from '../free-space.ts';
 import { neverStarted } from '../../find-members.ts';
-import { howToCompact } from '../how-to-compact.ts';
+import { howToCompact, startCompacting } from '../how-to-compact.ts';
 import { mostAgreeing } from '../most-agreeing.ts';
-import { keptRevisions, retentionOf } from '../retention.ts';
+import { apiServersCompact, keptRevisions, retentionOf } from '../retention.ts';
 import { judged, type Problem, type Rule } from '../rule.ts';
 import type { ClusterState } from '../state.ts';
 import { quotaOf } from '../member-quota.ts';
@@ -86,12 +86,13 @@ function full(state: ClusterState): Problem {
   const mayBeCurrent =
     isCompacted &&
     known.some((each) => (each.inUseBytes ?? 0) >= warnFrom * (quotaOf(each) ?? Infinity));
+  const mayRefill = !hasRetention(state) && !apiServersCompact(state);
   const remedy = mayBeCurrent
     ? `It is compacted already. If a defragmentation leaves it full, the newest values or leases fill it: then delete what you no longer need and run this again, or ${howToRaiseQuota(state)}. To find out, ${how}`
     : isNeverCompacted
       ? `Nothing was compacted. ${hasRetention(state) ? tooLong : howToCompact(state)}, or it fills up again. First ${how}`
       : isSure
-        ? sentenceCase(how)
+        ? `${sentenceCase(how)}${mayRefill ? `. Unless etcd or a program compacts regularly already, also ${startCompacting(state)}` : ''}`
         : `The quota is unknown. If ${largest} is well below it, only end the alarm. Otherwise ${how}`;
   return {
     ...problem,

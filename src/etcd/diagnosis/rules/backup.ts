@@ -1,4 +1,5 @@
 import { drillCommand } from '../commands.ts';
+import { hasOtherData, mostAgreeing } from '../most-agreeing.ts';
 import { judged, type Rule } from '../rule.ts';
 
 const dayMs = 86_400_000;
@@ -8,6 +9,9 @@ export const backup: Rule = (state) => {
   const { backupAt, backupFolder, takenAt = '' } = state;
   if (backupAt === undefined) return { unseen: 'backups' };
   const isRecent = backupAt !== null && Date.parse(takenAt) - Date.parse(backupAt) < dayMs;
+  const right = hasOtherData(state) ? mostAgreeing(state) : [];
+  // The cluster file may lead to a member with wrong data.
+  const source = right.length > 0 ? { ...state, members: right, clusterFile: undefined } : state;
   return judged(
     isRecent
       ? []
@@ -18,7 +22,7 @@ export const backup: Rule = (state) => {
             remedy: backupFolder
               ? 'Only intact backups that drill took count. Take one'
               : 'Name the folder of your backups with `--backup`, or take one',
-            commands: [drillCommand(state, ['backup', '--to', backupFolder ?? 'backups'])],
+            commands: [drillCommand(source, ['backup', '--to', backupFolder ?? 'backups'])],
           },
         ],
     `the newest backup is of ${backupAt}`,
