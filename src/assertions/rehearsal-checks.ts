@@ -9,7 +9,7 @@ import { isAboutUser } from './evidence/exit-reason.ts';
 export const rehearsalAssertions: readonly (() => Assertion)[] = [
   rehearsed('backup.file', 'The file is intact', file),
   rehearsed('backup.manifest', 'The file matches its manifest', manifestMatches),
-  rehearsed('backup.restores', 'A new cluster starts from the backup', restores),
+  rehearsed('backup.restores', 'A healthy cluster starts from the backup', restores),
   restored('backup.keyspace', 'Every key is served as it was backed up', keyspace),
   restored('backup.members-agree', 'All members have the same data', membersAgree),
   restored('backup.writes', 'The restored cluster accepts writes', writes),

@@ -51,7 +51,7 @@ export function changesAtNextStart({ now, next, keepsData }: NextStart): string[
     ...(gets?.get('config-file')
       ? ['starts from a configuration file, which `check` does not read: use flags']
       : []),
-    ...(keepsData ? [] : ['starts with other data']),
+    ...(keepsData ? [] : ['does not find the data that it runs with']),
     ...(changed.length === 0
       ? []
       : [`gets other flags than it runs with (${listed(changed.map((name) => `\`--${name}\``))})`]),

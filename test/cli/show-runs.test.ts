@@ -56,3 +56,11 @@ test('an older control run that passed does not look like a pass', async () => {
 test('the folder of a single run links to its report, not to the list', async () => {
   expect(await listRuns('reports/sample')).toMatchObject([{ href: 'report.html' }]);
 });
+
+test('lists a run once, also without its journal', async () => {
+  using folder = temporaryFolder();
+  cpSync('reports/sample', join(folder.path, 'whole'), { recursive: true });
+  cpSync('reports/sample/run.json', join(folder.path, 'kept', 'run.json'));
+  const runs = await listRuns(folder.path);
+  expect(runs.map(({ name }) => name).toSorted()).toEqual(['kept', 'whole']);
+});

@@ -64,7 +64,7 @@ test('another version, and other data', () => {
   const next = { ...now, version: '3.7.3' };
   expect(changes(now.flags, { next, keepsData: false })).toEqual([
     'changes from etcd 3.6.16 to 3.7.3',
-    'starts with other data',
+    'does not find the data that it runs with',
   ]);
 });
 

@@ -75,7 +75,7 @@ export function doneLines(
       ? []
       : [`Next: restore ${others} with the commands of the plan, unless that is done.`]),
     `${others === '' ? 'Next' : 'Then'}: ${ofRoot}start all members${quotaText(summary)}, and run`,
-    `  ${program()} restore verify ${quoted(plan.snapshot)} --endpoints HOST:PORT,…${verifyFlags(plan.bump, summary)}`,
+    `  ${program()} restore verify ${quoted(plan.snapshot)} --endpoints HOST:PORT,…${summary.authEnabled ? ' --user root' : ''}${verifyFlags(plan.bump, summary)}`,
   ];
 }
 

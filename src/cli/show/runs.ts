@@ -45,6 +45,8 @@ export async function listRuns(folder: string): Promise<ListedRun[]> {
   const kinds = [
     ['matrix.json', 'report.html', merged],
     ['journal.jsonl', '', single],
+    // CI may keep only the result of a run.
+    ['run.json', '', withoutJournal],
   ] as const;
   const all: ListedRun[] = [];
   // One at a time, because a run without a result is read in full.
@@ -69,6 +71,10 @@ async function merged(place: string): Promise<Result> {
     (reason) => `Could not read ${basename(file)}: ${reason}`,
   );
   return { startedAt: writtenAt(file), look: lookOf({ exitCode }), finding: headline };
+}
+
+async function withoutJournal(place: string): Promise<Result | undefined> {
+  return existsSync(join(place, 'journal.jsonl')) ? undefined : await single(place);
 }
 
 async function single(place: string): Promise<Result | undefined> {
