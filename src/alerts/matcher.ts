@@ -11,7 +11,9 @@ export const matcherText = ({ label, operator, value }: Matcher): string =>
   `${label}${operator}${JSON.stringify(value)}`;
 
 export function accepts({ operator, value }: Matcher, text: string): boolean {
-  // JavaScript does not know `(?i)`.
+  // JavaScript would read these as something else.
+  if (operator.endsWith('~') && /\[:\^?[a-z]+:\]|\\[AzpPQ]/.test(value)) return true;
+  // It does not know `(?i)` either.
   const source = `^(?:${value.replace('(?i)', '')})$`;
   try {
     const isEqual = operator.endsWith('~')

@@ -273,7 +273,7 @@ export function nestedRangesOf(expr: string): string[][] {
     .map(around);
 }
 
-const children = (node: Node): Node[] => {
+export const children = (node: Node): Node[] => {
   const found: Node[] = [];
   for (let child = node.firstChild; child; child = child.nextSibling) found.push(child);
   return found;

@@ -2,10 +2,13 @@ import { distance } from 'fastest-levenshtein';
 import { z } from 'zod';
 import { accepts } from '../alerts/matcher.ts';
 import { matchersOf, metricOf, selectorsOf } from '../alerts/promql.ts';
+import { observes } from '../alerts/observes.ts';
+import { rulesBehind } from '../alerts/recording-rule.ts';
 import { get } from '../alerts/prometheus.ts';
 import { durationMs, formatDuration } from '../lib/duration.ts';
 import { listed } from '../lib/listed.ts';
-import { isAlerts, recordedBehind, rulesFor } from './alert-rules.ts';
+import { asRecorded, isAlerts, recordedBehind, rulesNamedIn } from './alert-rules.ts';
+import { askedOf } from './data-age.ts';
 import type { Condition, Stage } from './plan.ts';
 import { jobOf } from './scrape-times.ts';
 
@@ -13,34 +16,35 @@ const readsClock = /\b(?:time|minute|hour|month|year|days?_\w+)\s*\(/;
 /** With `remote_read`, a warning says that values are left out. */
 const labelValues = z.object({ data: z.array(z.string()), warnings: z.tuple([]).optional() });
 
-const rulesNamed = async (name: string, prometheus: string) =>
-  ((await rulesFor(name, prometheus)) ?? []).filter((rule) => rule.name === name);
-
-/** Set if a query, or the rules of an alert, read only misspelt metrics of etcd, or jobs without any series. */
+/** Set if misspelt metrics of etcd, or jobs without any series, keep a query or the rules of an alert from observing anything. */
 export async function whyBlind(condition: Condition): Promise<string | undefined> {
   const { alert, query, prometheus } = condition;
-  if (prometheus === undefined || /\babsent\w*\s*\(/.test(query ?? '')) return undefined;
-  const rules = alert === undefined ? [] : await rulesNamed(alert, prometheus);
-  const exprs = query === undefined ? rules.map(({ expr = '' }) => expr) : [query];
-  const selectors = exprs.flatMap(selectorsOf);
-  // Without series, only the clock changes a result. With `absent`, the alert is active already.
+  if (prometheus === undefined) return undefined;
+  const rules = await rulesNamedIn(condition);
+  const exprs = [query ?? '', ...rules.map(({ expr = '' }) => expr)];
+  // Without series, only the clock changes a result.
   const mayFire = rules.some(
     ({ active, isUnevaluated, expr = '' }) =>
       active.length > 0 || isUnevaluated === true || readsClock.test(expr),
   );
-  if (selectors.length === 0 || mayFire) return undefined;
   // A rule may set the label, and write series only during a fault.
-  if (selectors.some(isAlerts) || (await recordedBehind(prometheus, exprs)).length > 0)
-    return undefined;
+  if (mayFire || (await recordedBehind(prometheus, exprs)).length > 0) return undefined;
   const [jobs, metrics = []] = await Promise.all([
     valuesOf(prometheus, 'job'),
     valuesOf(prometheus, '__name__', `?match[]=${encodeURIComponent('{__name__=~"etcd_.+"}')}`),
   ]);
-  const lacks = selectors.flatMap(
-    (selector) => unknownJob(selector, jobs) ?? misspelt(metricOf(selector), metrics) ?? [],
-  );
-  if (lacks.length < selectors.length) return undefined;
-  return `Prometheus has no series ${listed([...new Set(lacks)])}, so ${alert === undefined ? 'the query observes nothing' : `${alert} cannot fire`}`;
+  const lackOf = (selector: string): string | undefined =>
+    isAlerts(selector)
+      ? undefined
+      : (unknownJob(selector, jobs) ?? misspelt(metricOf(selector), metrics));
+  const isSilent = (selector: string): boolean => {
+    const own = rulesBehind(selector, rules.map(asRecorded));
+    return own.length > 0 && !own.some(({ expr }) => observes(expr, (each) => !lackOf(each)));
+  };
+  const lacks = new Set(exprs.flatMap(selectorsOf).flatMap((each) => lackOf(each) ?? []));
+  const mayHaveSeries = (each: string): boolean => !lackOf(each) && !isSilent(each);
+  if (lacks.size === 0 || observes(askedOf(query ?? '', alert), mayHaveSeries)) return undefined;
+  return `Prometheus has no series ${listed([...lacks])}, so ${alert === undefined ? 'the query observes nothing' : `${alert} cannot fire until there are some`}`;
 }
 
 /** These are of all time, so offsets and ranges do not matter. Not every server lists them. */
@@ -61,8 +65,10 @@ const stemOf = (metric: string): string =>
 
 /** A counter of failures may never have existed, so only a name that is almost that of another metric counts. */
 function misspelt(metric: string, known: readonly string[]): string | undefined {
-  if (!metric.startsWith('etcd_') || known.includes(metric)) return undefined;
-  const meant = known.find((each) => distance(stemOf(each), stemOf(metric)) <= 2);
+  // Names with digits are not of etcd itself, and often differ only in them.
+  if (!/^etcd_\D+$/.test(metric) || known.includes(metric)) return undefined;
+  const apart = (other: string): number => distance(stemOf(other), stemOf(metric));
+  const [meant] = known.filter((each) => apart(each) <= 2).toSorted((a, b) => apart(a) - apart(b));
   return meant && `named ${metric} (it has ${meant})`;
 }
 
@@ -72,7 +78,9 @@ const aroundMs = 60_000;
 /** Set if each rule of an expected alert waits as long as the stage does, or much longer than it lasts. A scrape comes on top. */
 export async function whyTooSlow(expected: NonNullable<Stage['expectAlert']>, stageMs = Infinity) {
   const { name, prometheus, within } = expected;
-  const waitsMs = (await rulesNamed(name, prometheus)).map(({ waits = 0 }) => 1000 * waits);
+  const waitsMs = (await rulesNamedIn({ prometheus, alert: name })).map(
+    ({ waits = 0 }) => 1000 * waits,
+  );
   if (waitsMs.length === 0) return undefined;
   const leastMs = Math.min(...waitsMs);
   const waits = `Its rule waits ${formatDuration(leastMs)} (\`for\`)`;

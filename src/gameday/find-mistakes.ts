@@ -96,7 +96,7 @@ const literalFolder = (field: string, path: string | false | undefined): Mistake
     : [];
 
 const durationAsText = ({ pause = '', for: length }: Stage): Mistake[] =>
-  length === undefined && /^(?:[\d.]+ ?(?:s|m|min|h) ?)+$/.test(pause)
+  length === undefined && /^(?:[\d.]+ ?(?:[smh]|(?:sec|second|min|minute|hour)s?) ?)+$/.test(pause)
     ? [
         {
           at: ['pause'],

@@ -276,6 +276,8 @@ test.for([
   ['has_leader{job="etcd"} == 0', undefined, false],
   ['a{job="old"} == 0 or a{job=~"et.*"} == 0', ['etcd'], false],
   ['a{job="old"} == 0 or b == 0', [], false],
+  ['a{job="old"} == 0 and b == 0', [], true],
+  ['a{job=~"[[:alpha:]]+"} == 0', ['etcd'], false],
   ['ALERTS{job="storage"} or a{job="old"}', [], false],
   ['absent(up{job="etcd"}) and on () hour() > 8', [], false],
   ['(sum(errors{job="vector-db"}) or vector(0)) > 5', [], true],
@@ -283,6 +285,9 @@ test.for([
   await using server = await prometheusWith({ query }, known);
   const why = await whyBlind({ prometheus: server.prometheus, alert: 'Down' });
   expect(why !== undefined).toBe(isBlind);
+  const counting = 'count(ALERTS{alertname="Down"}) or vector(0)';
+  const byQuery = await whyBlind({ prometheus: server.prometheus, query: counting });
+  expect(byQuery !== undefined).toBe(isBlind);
 });
 
 test.for([
@@ -365,7 +370,8 @@ test.for([
   ['etcd_debugging_mvcc_put_total', 'etcd_mvcc_put_total'],
   ['etcd_server_has_leader', undefined],
   ['etcd_network_peer_sent_failures_total', undefined],
-  ['http_5xx_total', undefined],
+  ['etcd_server_is_learnr', 'etcd_server_is_learner'],
+  ['etcd_gateway_5xx_total', undefined],
   ['etcd_server_has_leadr or etcd_mvcc_put_total', undefined],
 ] as const)('a query of %s means %s', async ([read, meant]) => {
   await using server = await prometheusWith({}, [
@@ -373,7 +379,9 @@ test.for([
     'etcd_server_proposals_failed_total',
     'etcd_mvcc_put_total',
     'etcd_network_peer_sent_bytes_total',
-    'http_2xx_total',
+    'etcd_server_is_leader',
+    'etcd_server_is_learner',
+    'etcd_gateway_2xx_total',
   ]);
   const query = `count(${read}) or vector(0)`;
   expect(await whyBlind({ prometheus: server.prometheus, query })).toBe(

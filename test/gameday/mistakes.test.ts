@@ -332,6 +332,7 @@ test.for([
 test.for([
   [{ pause: '5m' }, 1],
   [{ pause: '1h 30 min' }, 1],
+  [{ pause: '30 seconds' }, 1],
   [{ pause: '5m', for: '5m' }, 0],
   [{ pause: 'Talk for 5m' }, 0],
 ] as const)('the pause %j has %i mistakes', async ([stage, length]) => {

@@ -98,7 +98,7 @@ async function findingsOnRunning(plan: Plan, cluster: string): Promise<Precondit
     const members = await membersIn(cluster);
     const login = loginOf({ on: cluster }, process.env);
     return [
-      await backupFinding(plan, cluster, members),
+      ...(await backupFindings(plan, cluster, members)),
       ...(await checkPlan(plan, members, login, specOf(members).electionMs)),
     ];
   } catch (error) {
@@ -106,21 +106,20 @@ async function findingsOnRunning(plan: Plan, cluster: string): Promise<Precondit
   }
 }
 
-/** Whether there is a backup that the day could use now. */
-async function backupFinding(
+/** Whether there is a backup that the day could use now, if a fault needs one. */
+async function backupFindings(
   plan: Plan,
   cluster: string,
   members: readonly SurveyedMember[],
-): Promise<Precondition> {
+): Promise<Precondition[]> {
   const { backup } = plan;
   const neededAtMs = await backupNeededAtMs(plan);
-  if (backup === false || neededAtMs === undefined)
-    return { what: 'No earlier backup is required' };
+  if (backup === false || neededAtMs === undefined) return [];
   try {
     await requireBackup(members, cluster, { backup }, 'set `backup: false` in the plan');
     const newest = await newestOf(await backupsIn(backup), identityOf(members));
-    return { what: 'Backup', problem: newest && expiryProblem(newest, neededAtMs, Date.now()) };
+    return [{ what: 'Backup', problem: newest && expiryProblem(newest, neededAtMs, Date.now()) }];
   } catch (error) {
-    return { what: 'Backup', problem: messageOf(error) };
+    return [{ what: 'Backup', problem: messageOf(error) }];
   }
 }
