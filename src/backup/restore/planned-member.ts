@@ -87,7 +87,10 @@ function withWalDirs(members: readonly PlannedMember[], texts: readonly string[]
     const dataDir = members.find((member) => member.name === name)?.dataDir;
     if (dataDir === undefined) throw wrong(`names no member that is restored here ("${name}")`);
     if (!path.startsWith('/')) throw wrong(`has "${path}", which is not an absolute path`);
-    if (path.startsWith(`${dataDir}/`)) throw wrong('lies in the data directory of the member');
+    if (path.startsWith(`${dataDir}/`))
+      throw new DrillError(
+        `\`--wal-dir ${text}\` lies in the data directory of the member. Restore without it${path === `${dataDir}/member/wal` ? ': that is where the log goes anyway' : `, then move ${dataDir}/member/wal to ${path} before etcd starts`}.`,
+      );
     if (dataDir.startsWith(`${path}/`)) throw wrong('contains the data directory of the member');
     if (walDirs.has(name)) throw wrong(`is the second of ${name}`);
     walDirs.set(name, path);

@@ -24,7 +24,7 @@ export async function sameHash(
   const other = others.find(({ hash }) => hash !== first.hash);
   if (other === undefined) return first.hash;
   throw new DrillError(
-    `${other.member} and ${first.member} differ at revision ${revision} (hashes ${other.hash} and ${first.hash}): one is damaged, or they were not restored from the same backup. Stop them all and restore them from one.`,
+    `${other.member} and ${first.member} differ at revision ${revision} (hashes ${other.hash} and ${first.hash}): one is damaged, or they were not restored from the same backup with the same \`--bump-revision\`. Stop them all and restore them by one plan.`,
     exitCode.violated,
   );
 }
@@ -88,7 +88,7 @@ async function hashOf(client: EtcdClient, revision: number): Promise<Hashed> {
   } catch (error) {
     if (error instanceof EtcdError && error.details.includes('future revision'))
       throw new DrillError(
-        `${client.target.member} lacks revision ${revision}, which another member has: they were not restored from the same backup. Stop them all and restore them from one.`,
+        `${client.target.member} lacks revision ${revision}, which another member has: they were not restored from the same backup with the same \`--bump-revision\`. Stop them all and restore them by one plan.`,
         exitCode.violated,
         error,
       );

@@ -49,7 +49,7 @@ export function writtenLines(
     ...(skipped > examples.length ? [`  and ${count(skipped - examples.length)} more`] : []),
     ...(failure
       ? [
-          '  not finished: run the same command again, and it writes the keys that are still missing',
+          '  not finished: once the cause is fixed, run the same command again, and it writes the keys that are still missing',
         ]
       : leftOutLines(losses, plan)),
   ];

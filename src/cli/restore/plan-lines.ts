@@ -1,3 +1,4 @@
+import minorOf from 'semver/functions/minor.js';
 import type { Tool } from '../../backup/restore/find-tool.ts';
 import { localMembers, type PlannedMember } from '../../backup/restore/planned-member.ts';
 import { withoutLearners } from '../../backup/restore/refuse-unfit.ts';
@@ -7,7 +8,7 @@ import { type Probed, restoredIds } from '../../backup/restore/running-members.t
 import type { SettledRestore } from '../../backup/restore/settle-plan.ts';
 import type { VerifiedBackup } from '../../backup/take/verify-backup.ts';
 import { defaultQuotaBytes } from '../../etcd/quota.ts';
-import { canBump } from '../../etcd/restore-tool.ts';
+import { canBump, usualBump } from '../../etcd/restore-tool.ts';
 import { quoted } from '../../lib/advice.ts';
 import { amount } from '../../report/format.ts';
 import { ageText, sizeText } from '../backup/backup-lines.ts';
@@ -23,6 +24,7 @@ export const planLines = (
 ): string[] => [
   ...sourceLines(plan.snapshot, { summary, ...(manifest && { manifest }) }),
   `  tool: ${toolText(plan.tool)}`,
+  ...olderToolLines(plan.tool, manifest?.etcdVersion ?? summary.clusterVersion),
   `  cluster token: ${plan.token}`,
   ...oldTokenLines(plan, summary),
   '  members:',
@@ -112,6 +114,13 @@ function toolText(tool: Tool): string {
   return `${tool.program} ${tool.version} (${place}); start the members with etcd ${tool.version}`;
 }
 
+const olderToolLines = (tool: Tool, version: string): string[] =>
+  version !== '' && minorOf(tool.version) < minorOf(version)
+    ? [
+        `  WARNING: the cluster ran etcd 3.${minorOf(version)}, so this is a downgrade. To avoid it, name the tool of that version with \`--etcdutl\``,
+      ]
+    : [];
+
 /** Whether the old cluster still runs. */
 function answerLines(probed: readonly Probed[]): string[] {
   const line = (answer: Probed['answer'], tell: (places: string) => string): string[] => {
@@ -140,13 +149,17 @@ function answerLines(probed: readonly Probed[]): string[] {
   ];
 }
 
+/** The same bump would lead to revisions that clients have seen already. */
+export const restoredBefore = `  if the cluster was restored after this backup was taken, add ${usualBump} to the \`--bump-revision\` used then`;
+
 function revisionLines({ bump, tool }: RestorePlan, summary: SettledRestore['summary']): string[] {
   if (bump !== undefined)
     return [
       `  the revision continues from ${restoredRevision(summary, bump)}; etcd cancels watches of older revisions`,
+      restoredBefore,
     ];
   const remedy = canBump(tool.version)
-    ? 'add `--bump-revision 1000000000 --mark-compacted`'
+    ? `make the plan again with \`--bump-revision ${usualBump} --mark-compacted\``
     : `restart clients that watch (etcd ${tool.version} cannot continue the revision)`;
   if (summary.kubernetes)
     return [

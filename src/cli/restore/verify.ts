@@ -8,6 +8,7 @@ import { listed } from '../../lib/listed.ts';
 import { amount, count, visible } from '../../report/format.ts';
 import { accessFlags, on, readTargets } from '../access.ts';
 import { say } from '../screen.ts';
+import { restoreAgain } from '../../etcd/stale-entries.ts';
 import { command } from '../command.ts';
 import { flag } from '../flag.ts';
 import { restoreFlags, skipHashCheck } from './restore-flags.ts';
@@ -109,6 +110,7 @@ export function verifiedLines(proof: VerifiedRestore, file: string): string[] {
     ...(hasOldIds
       ? [
           '  WARNING: it was restored or started with the old token, so a member with old data could join: move every old data directory away',
+          `    If the restore had a new token, etcd has ignored the restored log. ${restoreAgain}`,
         ]
       : []),
     ...(newest > revision

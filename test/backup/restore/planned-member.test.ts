@@ -84,10 +84,8 @@ test.each<[string[], string]>([
     `\`--wal-dir m2=/wal\` names no member that is restored here ("m2"): ${expectedLog}`,
   ],
   [['m1=wal'], `\`--wal-dir m1=wal\` has "wal", which is not an absolute path: ${expectedLog}`],
-  [
-    ['m1=/d/wal'],
-    `\`--wal-dir m1=/d/wal\` lies in the data directory of the member: ${expectedLog}`,
-  ],
+  [['m1=/d/wal'], 'Restore without it, then move /d/member/wal to /d/wal before etcd starts.'],
+  [['m1=/d/member/wal'], 'Restore without it: that is where the log goes anyway.'],
   [['m1=/1', 'm1=/2'], `\`--wal-dir m1=/2\` is the second of m1: ${expectedLog}`],
   [
     ['m1=/d'],

@@ -548,7 +548,7 @@ test('compares hashes only at the same compaction revision', async () => {
   await expect(verifyRestore(snapshot, [await member('m1'), differs])).rejects.toMatchObject({
     code: exitCode.violated,
     message:
-      'm4 and m1 differ at revision 50 (hashes 8 and 7): one is damaged, or they were not restored from the same backup. Stop them all and restore them from one.',
+      'm4 and m1 differ at revision 50 (hashes 8 and 7): one is damaged, or they were not restored from the same backup with the same `--bump-revision`. Stop them all and restore them by one plan.',
   });
 }, 20_000);
 

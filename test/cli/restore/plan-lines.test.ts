@@ -178,7 +178,9 @@ test('recommends a bump only if the tool can do it', () => {
     const old = { ...plain, tool: { ...plan.tool, version } };
     return planLines({ plan: old, summary, probed: [] }, flags).join('\n');
   };
-  expect(lines('3.5.35')).toContain('add `--bump-revision 1000000000 --mark-compacted`');
+  expect(lines('3.5.35')).toContain('again with `--bump-revision 1000000000 --mark-compacted`');
+  expect(lines('3.5.35')).toContain('the cluster ran etcd 3.6, so this is a downgrade');
+  expect(lines('3.6.16')).not.toContain('downgrade');
   expect(lines('3.5.9')).toContain('restart clients that watch (etcd 3.5.9 cannot');
 });
 
@@ -245,3 +247,9 @@ test.for([
     );
   },
 );
+
+test('warns that the bump of an earlier restore is too small', () => {
+  expect(planLines({ plan, summary, probed: [] }, flags).join()).toContain(
+    'add 1000000000 to the `--bump-revision` used then',
+  );
+});

@@ -15,7 +15,13 @@ import { DrillError } from '../../../lib/errors.ts';
 import { listed } from '../../../lib/listed.ts';
 import { visible } from '../../../report/format.ts';
 import { commandLine } from '../../command-line.ts';
-import { inheritedLines, quotaLines, sourceLines, verifyFlags } from '../plan-lines.ts';
+import {
+  inheritedLines,
+  quotaLines,
+  restoredBefore,
+  sourceLines,
+  verifyFlags,
+} from '../plan-lines.ts';
 import { readBump } from '../read-bump.ts';
 import { restoreCommand } from '../restore-command.ts';
 import { type RestoreFlags, restoreFlags } from '../restore-flags.ts';
@@ -120,6 +126,7 @@ export function procedureLines(procedure: Procedure, flags: RestoreFlags): strin
           `  WARNING: etcd ${tooOld} cannot raise the revision: also restart operators and other pods that watch Kubernetes`,
         ]
       : []),
+    ...(distribution === 'kubeadm' && bump !== undefined ? [restoredBefore] : []),
     ...quotaLines(backup.summary, (bytes) =>
       distribution === 'kubeadm'
         ? `see that etcd.yaml on every host has \`--quota-backend-bytes=${bytes}\` or more`
