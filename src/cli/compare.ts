@@ -121,6 +121,13 @@ export async function settleSides(
 
 /** The size is a field of the cluster here, because `--members` means both sides. */
 function flagsOf(matrix: RunFlags, { etcd, cluster, set }: Side): RunFlags {
+  const fixed = cluster.find((field) => /^(?:tls|auth|kubernetes|etcd)=/.test(field));
+  if (fixed !== undefined)
+    throw new DrillError(
+      fixed.startsWith('etcd=')
+        ? `\`${fixed}\`: choose versions with \`--baseline\` and \`--candidate\`.`
+        : `\`compare\` cannot set \`${fixed}\`. Measure it with \`drill run\` and \`--${fixed.split('=')[0]}\`.`,
+    );
   const sizes = cluster.flatMap((field) => ofSize.exec(field)?.[1] ?? []);
   return {
     ...matrix,

@@ -103,3 +103,10 @@ test('rejects a side that differs from drill to drill: it would never get a verd
     'One side would be both etcd 3.7.3 hold=1s and etcd 3.7.3 hold=5s.',
   );
 });
+
+test('names no flag that it lacks', async () => {
+  const secured = { ...side('3.7.3'), cluster: ['tls=true'] };
+  await expect(settleSides(matrix('kill'), [side('3.7.3'), secured])).rejects.toThrow(
+    '`compare` cannot set `tls=true`',
+  );
+});

@@ -58,6 +58,8 @@ else
   { on_disk; printf '%s\\n' "$files"; } | forces
 fi
 { systemctl show-environment; show Environment; } | sed 's/^/sets /'
+show UnsetEnvironment | sed 's/^/unsets /'
+systemctl --version | head -n 1
 for each in $files; do cat "$each"; echo; done | sed 's/^/reads /'
 ) 2>/dev/null`;
 
@@ -117,11 +119,23 @@ export function nextInvocationOf(printed: (kind: string) => string[]): EtcdInvoc
   };
 }
 
-const variablesOf = (printed: (kind: string) => string[]): Map<string, string> =>
-  new Map([
-    ...(printed('sets').join(' ').match(word) ?? []).map(unquoted).map(nameAndValue),
-    ...variablesIn(printed('reads').join('\n')),
+function variablesOf(printed: (kind: string) => string[]): Map<string, string> {
+  const wordsOf = (kind: string): string[] =>
+    (printed(kind).join(' ').match(word) ?? []).map(unquoted);
+  const text = printed('reads').join('\n');
+  // Before systemd 254, a backslash also continues a comment.
+  const isOld = Number.parseInt(printed('systemd')[0] ?? '') < 254;
+  const all = new Map([
+    ...wordsOf('sets').map(nameAndValue),
+    ...variablesIn(isOld ? text.replaceAll(/^[ \t]*[#;](?:[^\\\n]|\\.)*/gms, '') : text),
   ]);
+  const unset = wordsOf('unsets');
+  return new Map(
+    [...all].filter(
+      ([name, value]) => !unset.includes(name) && !unset.includes(`${name}=${value}`),
+    ),
+  );
+}
 
 const expanded = (command: string, variables: ReadonlyMap<string, string>): string =>
   command.replaceAll(

@@ -106,6 +106,12 @@ onLinux.for([
   ['other', [etcd, reads('env')], `${args}ETCD_NAME=m1\nETCD_FORCE_NEW_CLUSTER=true`],
   ['other', [etcd, reads('env')], 'ETCD_NAME=m1'],
   ['other', [etcd, reads('env')], args],
+  [
+    'same',
+    [etcd, reads('env'), 'UnsetEnvironment=ETCD_A ETCD_B=2'],
+    `${args}ETCD_NAME=m1\nETCD_A=1\nETCD_B=2`,
+  ],
+  ['other', [etcd, reads('env'), 'UnsetEnvironment=ETCD_B=3'], `${args}ETCD_NAME=m1\nETCD_B=2`],
   ['other', [etcd, reads('env'), 'NeedDaemonReload=yes'], `${args}ETCD_NAME=m1`],
   ['other', [starts('$PWD/gone')], ''],
   ['other', [], ''],
@@ -254,4 +260,15 @@ onLinux('a new drop-in of a template counts for its instances', () => {
   const first = `unit=u@m1.service; mkdir u@.service.d; echo Environment=ARGS=--force-new-cluster >u@.service.d/z.conf; echo started 1000`;
   const printed = printedFor([etcd, 'UnitPath=/none $PWD'], '', first);
   expect(nextInvocationOf(printed).command).toContain('--force-new-cluster');
+});
+
+test.for([
+  ['252 (252.39-1)', []],
+  ['254', ['ETCD_B=2']],
+] as const)('a comment that ends with a backslash leaves systemd %s with %j', ([version, left]) => {
+  const lines: Record<string, string[]> = {
+    systemd: [version],
+    reads: ['#ETCD_A=1,\\', 'ETCD_B=2'],
+  };
+  expect(nextInvocationOf((kind) => lines[kind] ?? []).environment).toEqual(left);
 });
