@@ -64,7 +64,10 @@ function checkForeign(path: string, format: ForeignFormat, asJson: boolean): num
   const budget = { now, deadlineMs: now() + searchWithinMs, memoryBytes: searchBytes };
   const result = judgeForeign(format, read(path), budget);
   if (asJson) print(JSON.stringify(result, null, 2));
-  else say(`${result.operations} operations: ${inWords[result.state]}`);
+  else
+    say(
+      `${result.operations} operation${result.operations === 1 ? '' : 's'}: ${inWords[result.state]}`,
+    );
   if (!asJson && result.state === 'illegal') say(`  ${result.proof}`);
   if (!asJson && result.state === 'unknown') say(`  ${result.reason}`);
   return codes[result.state];

@@ -64,3 +64,12 @@ test('lists a run once, also without its journal', async () => {
   const runs = await listRuns(folder.path);
   expect(runs.map(({ name }) => name).toSorted()).toEqual(['kept', 'whole']);
 });
+
+test('a journal with an end wins over a result that says `died`', async () => {
+  using folder = temporaryFolder();
+  cpSync('reports/sample', folder.path, { recursive: true });
+  const sample = JSON.parse(readFileSync('reports/sample/run.json', 'utf8'));
+  const [whole] = await listRuns(folder.path);
+  writeFileSync(join(folder.path, 'run.json'), JSON.stringify({ ...sample, outcome: 'died' }));
+  expect(await listRuns(folder.path)).toMatchObject([{ look: whole?.look }]);
+});

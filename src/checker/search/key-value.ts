@@ -73,5 +73,10 @@ const verbs = { get: 'read', put: 'put', append: 'appended' } as const;
 
 function tellCall(key: string, { kind, value }: KeyValueCall): string {
   const preposition = kind === 'append' ? 'to' : 'at';
-  return `${verbs[kind]} ${textOf(value)} ${preposition} ${textOf(key)}`;
+  // Values grow at their end, so that is where they differ.
+  const shown =
+    value.length > 48
+      ? `${value.length} characters ending in ${textOf(value.slice(-30))}`
+      : textOf(value);
+  return `${verbs[kind]} ${shown} ${preposition} ${textOf(key)}`;
 }

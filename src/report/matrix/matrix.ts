@@ -1,3 +1,4 @@
+import { basename } from 'node:path';
 import { exitCode, gravestCode } from '../../lib/errors.ts';
 import { listed } from '../../lib/listed.ts';
 import type { PlannedSeeds } from '../../record/plan.ts';
@@ -208,7 +209,9 @@ function cellOf(
     notes: [
       ...new Set([decisive ?? [], accepted].flat().flatMap(({ json }) => excusesOf(json, bugs))),
       ...(isStray
-        ? [`No plan lists this run. If it is out of date, remove its folder, ${decisive.json.run}.`]
+        ? [
+            `No plan lists this run. If it is out of date, remove its folder, ${basename(decisive.folder)}.`,
+          ]
         : []),
       ...[...Map.groupBy(repeated, ({ json }) => statusOf(json, bugs))].map(
         ([theirs, { length }]) => `${length} more: ${cellLook[theirs].word.toLowerCase()}`,

@@ -35,6 +35,13 @@ export const keepFigures = (path: string, runs: readonly RunResult[]): KeptFigur
       const text = existsSync(path) ? readFileSync(path, 'utf8') : '';
       const lines = text.split('\n').map((line) => (line === '' ? undefined : figuresIn(line)));
       const before = lines.flatMap((line) => line ?? []);
+      if (
+        before.length === 0 &&
+        (lines.filter((line) => line === null).length > 1 || text.includes('\0'))
+      )
+        throw new Error(
+          'it has other content. Name a new file, or one that `--history` has written',
+        );
       const known = new Set(before.map(({ run }) => run));
       const releases = [...before];
       for (const run of runs)

@@ -117,10 +117,9 @@ export const readPlans = (folders: readonly string[]): Plan[] =>
 export async function readResult(folder: string): Promise<RunResult | undefined> {
   const path = join(folder, 'run.json');
   if (!hasResult(folder)) return undefined;
+  const journal = join(folder, 'journal.jsonl');
   const isLost =
-    !existsSync(path) ||
-    (existsSync(join(folder, 'journal.jsonl')) &&
-      parseJson(readFileSync(path, 'utf8')) === undefined);
+    !existsSync(path) || (existsSync(journal) && isOutdated(readFileSync(path, 'utf8'), journal));
   const json = isLost
     ? runJsonOf(reportModel(await readRun(folder)))
     : explained(
@@ -132,6 +131,15 @@ export async function readResult(folder: string): Promise<RunResult | undefined>
         (reason) => `Could not read ${path}: ${reason}`,
       );
   return { folder, cell: json.cell ?? cellOf(json), json };
+}
+
+/** Whether a result was cut off, or made of a journal that had no end yet. */
+function isOutdated(result: string, journal: string): boolean {
+  const json = parseJson(result) as { readonly outcome?: unknown } | null | undefined;
+  return (
+    json === undefined ||
+    (json?.outcome === 'died' && readFileSync(journal).includes('"run.ended"'))
+  );
 }
 
 /** Older results call a control run `held` if it passed. */

@@ -73,14 +73,20 @@ function stepsText(steps: readonly Step[]): string {
 /** Faults with the same effect are mentioned once, with their number instead of their duration. */
 function faultsText(run: RecordedRun, faults: readonly Fault[]): string {
   const same = [...Map.groupBy(faults, effectOf)];
+  // Those with the most targets are the likeliest causes of what followed.
+  const widest = same
+    .toSorted(
+      ([, one], [, other]) => (other[0]?.targets.length ?? 0) - (one[0]?.targets.length ?? 0),
+    )
+    .slice(0, mostEffects);
   const told = same
-    .slice(0, mostEffects)
+    .filter((each) => widest.includes(each))
     .map(([effect, { length, 0: first }]) =>
       length > 1 || first === undefined
         ? `${effect} ${length} times`
         : effect + lasting(run, first),
     );
-  const more = same.slice(mostEffects).flatMap(([, untold]) => untold).length;
+  const more = faults.length - widest.flatMap(([, named]) => named).length;
   if (more > 0) told.push(`${more} more ${more === 1 ? 'fault was' : 'faults were'} injected`);
   return told.join('; ');
 }

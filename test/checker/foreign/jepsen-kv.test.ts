@@ -78,3 +78,20 @@ test.each([
 ])('refuses operations %s', (_, more) => {
   expect(() => parseJepsenKv([...written, more].join('\n'))).toThrow('line 4 of the history');
 });
+
+test('the proof shows the end of a long value', () => {
+  const long = 'x'.repeat(60);
+  const text = [
+    ['put', long],
+    ['get', `${long}z`],
+  ]
+    .flatMap(([name, value]) =>
+      ['invoke', 'ok'].map(
+        (type) => `{:process 0, :type :${type}, :f :${name}, :key "0", :value "${value}"}`,
+      ),
+    )
+    .join('\n');
+  expect(judgeForeign('jepsen-kv', text, ampleBudget())).toMatchObject({
+    proof: expect.stringMatching(/read 61 characters ending in x+z at 0/),
+  });
+});

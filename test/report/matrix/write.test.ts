@@ -216,3 +216,10 @@ test('a line of the history that was cut off costs only its own figures', () => 
   expect(next.notices).toEqual([notice]);
   expect(keepFigures(path, [])).toEqual(next);
 });
+
+test('a file with other content is refused as the history, and stays as it is', () => {
+  const [path, text] = [join(folder, 'operations.jsonl'), '{"type":"operation"}\n'.repeat(2)];
+  writeFileSync(path, text);
+  expect(() => keepFigures(path, [resultOf(cells[0] ?? '')])).toThrow('it has other content');
+  expect(readFileSync(path, 'utf8')).toBe(text);
+});

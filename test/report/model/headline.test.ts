@@ -441,3 +441,20 @@ test.for([
   ];
   expect(reportModel(partitionRun({ verdicts })).headline).toContain(said);
 });
+
+test('names the fault with the most targets, even if it came last', () => {
+  const faults = ['a', 'b', 'c', 'all lost power'].flatMap((effect, nth) =>
+    faultEvents({
+      id: `f${nth}`,
+      injectedMs: 5000 * (nth + 1),
+      healingMs: 5000 * nth + 6000,
+      effect,
+    }),
+  );
+  const widened = faults.map((event) =>
+    event.type === 'fault.injecting' && event.fault === 'f3'
+      ? { ...event, targets: ['m1', 'm2', 'm3'] }
+      : event,
+  );
+  expect(headline(...widened)).toMatch(/all lost power.*1 more fault was injected/);
+});

@@ -42,7 +42,7 @@ export function timelineSection(model: ReportModel): Safe {
     </svg>
     ${axisRow(axis)} ${stepsChart(shared, model)} ${leadersChart(shared, leadership)}
     ${alertsChart(shared, model.alerts)}
-    ${hasLoad ? null : html`<p class="empty">No operations were recorded.</p>`}
+    ${hasLoad ? null : html`<p class="empty">There are no operations to show.</p>`}
     ${memberOperationsChart(shared, activity)} ${hasLoad ? throughputChart(shared, activity) : null}
     ${latencyChart(shared, activity)} ${errorsChart(shared, activity)}
     ${metrics.map((series) => metricChart(shared, series))} ${axisRow(axis)}
