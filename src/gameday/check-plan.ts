@@ -18,18 +18,19 @@ import { readCluster } from '../etcd/diagnosis/read-cluster.ts';
 import type { ClusterState } from '../etcd/diagnosis/state.ts';
 import { neverStarted } from '../etcd/find-members.ts';
 import { faultNamed } from '../faults/registry.ts';
-import { durationMs, formatDuration } from '../lib/duration.ts';
+import { formatDuration } from '../lib/duration.ts';
 import { messageOf } from '../lib/errors.ts';
 import { whyBlind, whyTooSlow } from './cannot-fire.ts';
 import { type Reading, read, silentWithoutRule } from './conditions.ts';
 import { dataAgeMs, nothingScraped } from './data-age.ts';
 import { silence } from './expect-alert.ts';
+import { faultyMs } from './estimates.ts';
 import { startHeartbeat } from './heartbeat.ts';
 import { identityOf, requireNewest } from './choose-backup.ts';
 import { type Condition, conditionTitle, type Plan, type Stage, stageTitle } from './plan.ts';
 import type { Fields } from './read-plan.ts';
 import { requireEtcd } from './require-etcd.ts';
-import { problemWith, settleDrill, waitsOf } from './settle-stage.ts';
+import { problemWith, settleDrill } from './settle-stage.ts';
 import { isOwnDrill, problemOfStrike, type Voters } from './try-strike.ts';
 
 /** One thing that has to be right before the day; `problem` says what is wrong and what to do. */
@@ -41,9 +42,6 @@ export interface Precondition {
 }
 
 type Access = Pick<ClusterState, 'hasAuth' | 'lacksRoot'>;
-
-/** Estimates of everything besides waiting, in ms. */
-const aroundMs = { drill: 20_000, fault: 10_000, backup: 10_000, rehearse: 60_000 };
 
 /** Checks every stage and condition of a plan against its running cluster. Breaks nothing. */
 export async function checkPlan(
@@ -155,7 +153,9 @@ function checkConditions(
     const unmet = `It is not met (${value}), so ${expected ? 'its stage would be inconclusive' : 'the game day would not start'}.`;
     const early = async () =>
       expected &&
-      (value === 'pending' ? unmet : await whyTooSlow(expected, heldMs(stage)).catch(messageOf));
+      (value === 'pending'
+        ? unmet
+        : await whyTooSlow(expected, await faultyMs(stage)).catch(messageOf));
     return {
       what: `Now: ${conditionTitle(condition)}${value === silentWithoutRule ? ' (its rule cannot be read, so its name is not checked)' : ''}${value === 'pending' && !expected ? ' (it is pending: the day waits for that to end)' : ''}`,
       problem:
@@ -244,17 +244,6 @@ async function possibleProblem(
   );
 }
 
-/** About when the last stage begins that breaks something before the day takes a backup itself; undefined if none does. */
-export async function backupNeededAtMs(plan: Plan): Promise<number | undefined> {
-  const { backup, stages } = plan;
-  let last: number | undefined;
-  for (const [index, stage] of stages.entries()) {
-    if (stage.backup === backup) break;
-    if (stage.fault ?? (stage.drill && !(await settleDrill(stage)).harmless)) last = index;
-  }
-  return last === undefined ? undefined : durationOf({ ...plan, stages: stages.slice(0, last) });
-}
-
 /** Why a backup that is recent enough now is not when it is needed. */
 export function expiryProblem(
   { path, manifest }: KeptBackup,
@@ -264,24 +253,4 @@ export function expiryProblem(
   const leftMs = Date.parse(manifest.takenAt) + oldestBackupMs - nowMs;
   if (leftMs >= neededAtMs) return undefined;
   return `The newest backup, ${path}, is too old in ${formatDuration(leftMs)}, and a stage needs it in about ${formatDuration(neededAtMs)}. Take one, or begin with a \`backup\` stage.`;
-}
-
-/** The longest that a pause or an exercise lasts, or a fault is held. */
-function heldMs({ fault, exercise, pause, for: length }: Stage): number | undefined {
-  const usual = (pause && '10m') ?? (exercise && '30m') ?? (fault && '30s');
-  return usual === undefined ? undefined : durationMs(length ?? usual);
-}
-
-/** About how long the day takes. */
-export async function durationOf({ cluster, stages }: Plan): Promise<number> {
-  const lengths = await Promise.all(
-    stages.map(async (stage) => {
-      const { drill, fault, backup } = stage;
-      const forMs = heldMs(stage);
-      if (forMs !== undefined) return forMs + (fault === undefined ? 0 : aroundMs.fault);
-      if (drill === undefined) return backup === undefined ? aroundMs.rehearse : aroundMs.backup;
-      return aroundMs.drill + waitsOf(await settleDrill(stage), cluster);
-    }),
-  );
-  return lengths.reduce((sum, each) => sum + each, 0);
 }

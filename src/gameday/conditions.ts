@@ -201,7 +201,7 @@ function judgeRules(alert: string, rules: readonly AlertRule[] | undefined): Rea
   return isPending ? { state: 'holds', value, isPending } : undefined;
 }
 
-function satisfies(value: number, is: string): boolean {
+export function satisfies(value: number, is: string): boolean {
   const [, relation, limit = ''] = comparison.exec(is) ?? [];
   const bound = numberOf(limit);
   switch (relation) {

@@ -1,4 +1,5 @@
 import { Cron } from 'croner';
+import { numberOf } from '../alerts/prometheus.ts';
 import { comparisonOf } from '../alerts/promql.ts';
 import { requirePossible } from '../cluster/attached/guard-faults.ts';
 import { parseEtcdRequest } from '../docker/images/etcd-request.ts';
@@ -9,6 +10,7 @@ import { type Duration, durationMs, formatDuration } from '../lib/duration.ts';
 import { nearest, readParameters } from '../lib/parameters.ts';
 import { exerciseOf } from '../training/exercises.ts';
 import { whyBlind } from './cannot-fire.ts';
+import { satisfies } from './conditions.ts';
 import { comparison, type Condition, type Plan, type Stage } from './plan.ts';
 import type { Fields, PlanFile } from './read-plan.ts';
 import {
@@ -76,21 +78,30 @@ const forbiddenAlert = ({ expectAlert }: Stage, { hypothesis, stopConditions }: 
       ]
     : [];
 
+/** Metrics that are 0 or 1. */
+const isSwitch = /^(?:(?:min|max)\s*\(\s*)?(?:up|etcd_server_has_leader)(?:\{[^}]*\})?[\s)]*$/;
+
 /** In PromQL, a comparison without `bool` drops the values that fail it. */
 function alwaysMet({ query, is = '' }: Condition): Mistake[] {
   const own = query === undefined ? undefined : comparisonOf(query);
-  const [, operator, limit] = comparison.exec(is) ?? [];
-  if (own === undefined || own.operator !== operator || own.limit !== Number(limit)) return [];
-  const problem = `The query contains \`${is}\`, so Prometheus drops every value that would break it. Leave that to \`is\`.`;
+  if (own === undefined) return [];
+  const filter = `${own.operator} ${own.limit}`;
+  const [limit, bound] = [own.limit, numberOf(comparison.exec(is)?.[2] ?? '')];
+  // These stand for all numbers.
+  const values = isSwitch.test(own.value)
+    ? [0, 1]
+    : [-Infinity, limit, (limit + bound) / 2, bound, Infinity];
+  if (values.some((value) => satisfies(value, filter) && !satisfies(value, is))) return [];
+  const problem = `The query contains \`${filter}\`, so Prometheus drops every value that would break it. Leave that to \`is\`.`;
   return [{ at: ['query'], problem }];
 }
 
 const literalFolder = (field: string, path: string | false | undefined): Mistake[] =>
-  path && /\/(?:\w{2,}:|~)(?:\/|$)|\$\{/.test(path)
+  path && /\/(?:[^/]{2,}:|~)(?:\/|$)|\$[{A-Z]/.test(path)
     ? [
         {
           at: [field],
-          problem: `\`${field}\` names a local folder: a plan expands no URL, \`~\` or variable here. Write a plain path.`,
+          problem: `\`${field}\` names a local folder: a plan expands no URL, host, \`~\` or variable here. Write a plain path.`,
         },
       ]
     : [];

@@ -1,3 +1,4 @@
+import type { Look } from '../report/looks.ts';
 import { duration, instant, sentenceCase } from '../report/format.ts';
 import { lanesSection } from '../report/page/charts/lanes.ts';
 import { document, html, lines, type Safe, figureList, row, table } from '../report/page/html.ts';
@@ -36,7 +37,7 @@ export function renderDay(day: Day, now: Now): string {
   });
 }
 
-const looks: Record<Day['state'], { readonly word: string; tone: string; mark: string }> = {
+const looks: Record<Day['state'], Look> = {
   running: { word: 'Running', tone: 'open', mark: '▸' },
   passed: { word: 'Passed', tone: 'good', mark: '✓' },
   failed: { word: 'Failed', tone: 'bad', mark: '✗' },
@@ -48,6 +49,8 @@ const looks: Record<Day['state'], { readonly word: string; tone: string; mark: s
 /** The report of a day that is still running is read only if drill was killed. */
 const wordOf = ({ state }: Day, isLive: boolean): string =>
   state === 'running' && !isLive ? 'Unfinished' : looks[state].word;
+
+export const lookOfSaved = (day: Day): Look => ({ ...looks[day.state], word: wordOf(day, false) });
 
 const longestPause = ({ longestGapMs, isGapOpen }: Day): Record<string, string> =>
   longestGapMs === undefined

@@ -73,3 +73,23 @@ test('a journal with an end wins over a result that says `died`', async () => {
   writeFileSync(join(folder.path, 'run.json'), JSON.stringify({ ...sample, outcome: 'died' }));
   expect(await listRuns(folder.path)).toMatchObject([{ look: whole?.look }]);
 });
+
+test('lists a game day with its own result', async () => {
+  using folder = temporaryFolder();
+  const day = {
+    plan: 'Lose the leader',
+    startedAt: '2026-12-20T10:00:00.000Z',
+    drillVersion: '1.0.0',
+    state: 'failed',
+    reason: 'The hypothesis did not hold',
+    roles: {},
+    stages: [],
+    hypothesis: [],
+    notes: [],
+    gaps: [],
+  };
+  writeFileSync(join(folder.path, 'gameday.json'), JSON.stringify(day));
+  expect(await listRuns(folder.path)).toMatchObject([
+    { href: 'report.html', look: { word: 'Failed' }, finding: day.reason },
+  ]);
+});

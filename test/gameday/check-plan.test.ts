@@ -12,13 +12,12 @@ import { identifyMembers } from '../../src/cluster/attached/identify-members.ts'
 import { noticesOf } from '../../src/gameday/find-mistakes.ts';
 import { whyBlind } from '../../src/gameday/cannot-fire.ts';
 import {
-  backupNeededAtMs,
   checkOwnCluster,
   checkPlan,
-  durationOf,
   expiryProblem,
   lockedOut,
 } from '../../src/gameday/check-plan.ts';
+import { backupNeededAtMs, durationOf } from '../../src/gameday/estimates.ts';
 import { planSchema, type Stage } from '../../src/gameday/plan.ts';
 import { type FakeMember, startFakeMembers } from '../fixtures/fake-members.ts';
 import { manifest } from '../fixtures/rehearsal.ts';
@@ -309,6 +308,8 @@ test.for([
   [{ pause: 'Stop one', for: '119s' }, true],
   [{ pause: 'Stop one', for: '2m' }, false],
   [{ pause: 'Stop one' }, false],
+  [{ drill: 'pause', for: '10s' }, true],
+  [{ drill: 'pause', for: '3m' }, false],
 ] as const)('%j is too short for a rule that waits 3 min: %s', async ([stage, isShort]) => {
   await using server = await prometheusWith({ duration: 180 });
   const expectAlert = { prometheus: server.prometheus, name: 'Down', within: '5m' };

@@ -310,9 +310,14 @@ test.for([
   ['sum(up) >= 2', '>=2', 1],
   ['min(up{job="on-and-off"}) >= 1', '>= 1', 1],
   ['min(up) # must stay >= 1', '>= 1', 0],
-  ['up >= 1', '== 1', 0],
+  ['sum(up) >= 1', '== 1', 0],
+  ['sum(up) > 1', '>= 2', 0],
+  ['sum(up) > 2', '>= 2', 1],
+  ['up == 1', '>= 1', 1],
+  ['up > 0', '== 1', 1],
+  ['up == 0', '== 1', 0],
   ['up == bool 1', '== 1', 0],
-  ['up == 11', '== 1', 0],
+  ['sum(up) == 11', '== 1', 0],
   ['a or up == 1', '== 1', 0],
 ] as const)('the query %s with %s has %i mistakes', async ([query, is, length]) => {
   const hypothesis = [{ prometheus: 'http://127.0.0.1:1', query, is }];
@@ -323,6 +328,8 @@ test.for([
   ['s3://bucket/etcd', 2],
   ['~/backups', 2],
   ['${BACKUP_DIR}', 2],
+  ['$HOME/backups', 2],
+  ['me@nas-1:/backups', 2],
   ['old~/10:30', 0],
 ] as const)('the backup folder %s makes %i mistakes', async ([name, length]) => {
   const backup = resolve('/plans', name);

@@ -3,13 +3,12 @@ import { backupsIn } from '../../backup/take/rotate.ts';
 import type { SurveyedMember } from '../../cluster/attached/survey.ts';
 import { identityOf } from '../../gameday/choose-backup.ts';
 import {
-  backupNeededAtMs,
   checkOwnCluster,
   checkPlan,
-  durationOf,
   expiryProblem,
   type Precondition,
 } from '../../gameday/check-plan.ts';
+import { backupNeededAtMs, durationOf } from '../../gameday/estimates.ts';
 import { notify, receiverName } from '../../gameday/notify.ts';
 import type { Plan } from '../../gameday/plan.ts';
 import { readPlan } from '../../gameday/read-plan.ts';

@@ -9,6 +9,9 @@ import {
 } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
+import { daySchema } from '../../gameday/day.ts';
+import { lookOfSaved } from '../../gameday/page.ts';
+import { dayFile } from '../../gameday/write-report.ts';
 import { explained, messageOf } from '../../lib/errors.ts';
 import { lookOfOutcome } from '../../report/looks.ts';
 import type { ListedRun } from '../../report/live/list-page.ts';
@@ -40,10 +43,11 @@ function lastLine(path: string): string {
   }
 }
 
-/** Every run and merged result in the folder and its subfolders, newest first. A damaged one is marked. */
+/** Every run, game day and merged result in the folder and its subfolders, newest first. A damaged one is marked. */
 export async function listRuns(folder: string): Promise<ListedRun[]> {
   const kinds = [
     ['matrix.json', 'report.html', merged],
+    [dayFile, 'report.html', gameDay],
     ['journal.jsonl', '', single],
     // CI may keep only the result of a run.
     ['run.json', '', withoutJournal],
@@ -71,6 +75,14 @@ async function merged(place: string): Promise<Result> {
     (reason) => `Could not read ${basename(file)}: ${reason}`,
   );
   return { startedAt: writtenAt(file), look: lookOf({ exitCode }), finding: headline };
+}
+
+async function gameDay(place: string): Promise<Result> {
+  const day = explained(
+    () => daySchema.parse(JSON.parse(readFileSync(join(place, dayFile), 'utf8'))),
+    (reason) => `Could not read ${dayFile}: ${reason}`,
+  );
+  return { startedAt: day.startedAt, look: lookOfSaved(day), finding: day.reason ?? day.plan };
 }
 
 async function withoutJournal(place: string): Promise<Result | undefined> {

@@ -1,0 +1,46 @@
+import { durationMs } from '../lib/duration.ts';
+import type { Plan, Stage } from './plan.ts';
+import { settleDrill, waitsOf } from './settle-stage.ts';
+import { isOwnDrill } from './try-strike.ts';
+
+/** Estimates of everything besides waiting, in ms. */
+const aroundMs = { drill: 20_000, fault: 10_000, backup: 10_000, rehearse: 60_000 };
+
+/** The longest that a pause or an exercise lasts, or a fault is held. */
+function heldMs({ fault, exercise, pause, for: length }: Stage): number | undefined {
+  const usual = (pause && '10m') ?? (exercise && '30m') ?? (fault && '30s');
+  return usual === undefined ? undefined : durationMs(length ?? usual);
+}
+
+/** About how long the day takes. */
+export async function durationOf({ cluster, stages }: Plan): Promise<number> {
+  const lengths = await Promise.all(
+    stages.map(async (stage) => {
+      const { drill, fault, backup } = stage;
+      const forMs = heldMs(stage);
+      if (forMs !== undefined) return forMs + (fault === undefined ? 0 : aroundMs.fault);
+      if (drill === undefined) return backup === undefined ? aroundMs.rehearse : aroundMs.backup;
+      return aroundMs.drill + waitsOf(await settleDrill(stage), cluster);
+    }),
+  );
+  return lengths.reduce((sum, each) => sum + each, 0);
+}
+
+/** About how long something can be wrong in a stage; undefined if only its run tells. */
+export async function faultyMs(stage: Stage | undefined): Promise<number | undefined> {
+  if (stage?.drill === undefined || isOwnDrill(stage)) return stage && heldMs(stage);
+  const drill = await settleDrill(stage);
+  // The largest cluster, because a drill may take its members in turn.
+  return drill.values?.['hold'] === undefined ? undefined : waitsOf(drill, { members: 9 });
+}
+
+/** About when the last stage begins that breaks something before the day takes a backup itself; undefined if none does. */
+export async function backupNeededAtMs(plan: Plan): Promise<number | undefined> {
+  const { backup, stages } = plan;
+  let last: number | undefined;
+  for (const [index, stage] of stages.entries()) {
+    if (stage.backup === backup) break;
+    if (stage.fault ?? (stage.drill && !(await settleDrill(stage)).harmless)) last = index;
+  }
+  return last === undefined ? undefined : durationOf({ ...plan, stages: stages.slice(0, last) });
+}
