@@ -244,6 +244,8 @@ async function listMembers(answers: readonly Answer[]): Promise<readonly MemberI
   );
 }
 
+const ifDown = ' if down. One that runs may wait for a quorum: check logs and peer certificates.';
+
 /**
  * Finds a member that has a leader if the named ones are cut off. If there is none, throws with the likely cause and what
  * to do.
@@ -272,9 +274,7 @@ async function withLeader(
       down.length + added.length === 0
         ? 'All of them answer clients, so check their disks, and the connections between their peer ports'
         : [
-            ...(down.length > 0
-              ? [`Start those that are down: ${down.map(describeMissing).join(', ')}.`]
-              : []),
+            ...(down.length > 0 ? [`Start ${down.map(describeMissing).join(', ')}${ifDown}`] : []),
             ...added.map(
               (info) => `${describeMissing(info)} has never started: start it ${start(info)}.`,
             ),

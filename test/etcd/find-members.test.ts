@@ -229,7 +229,7 @@ test('without a leader, names only the members that do not answer, and the way o
     { leader: 0 },
   );
   await expect(findMembers([cluster.at(1)], 0)).rejects.toThrow(
-    `The cluster has no leader: 3 of its 4 voting members must run and reach each other. Start those that are down: m3 (http://127.0.0.1:1). 4 (http://10.0.0.4:2380) has never started: start it with empty data and WAL directories and \`--initial-cluster-state existing --initial-cluster m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380,m3=http://10.0.0.3:2380,NAME=http://10.0.0.4:2380\`, where NAME is its \`--name\`. If they are lost for good, take a backup with \`drill backup --from-survivor --endpoints ${cluster.at(1).address} --to backups\`, and restore it.`,
+    `The cluster has no leader: 3 of its 4 voting members must run and reach each other. Start m3 (http://127.0.0.1:1) if down. One that runs may wait for a quorum: check logs and peer certificates. 4 (http://10.0.0.4:2380) has never started: start it with empty data and WAL directories and \`--initial-cluster-state existing --initial-cluster m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380,m3=http://10.0.0.3:2380,NAME=http://10.0.0.4:2380\`, where NAME is its \`--name\`. If they are lost for good, take a backup with \`drill backup --from-survivor --endpoints ${cluster.at(1).address} --to backups\`, and restore it.`,
   );
 });
 

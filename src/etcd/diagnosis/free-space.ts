@@ -6,7 +6,8 @@ import type { ClusterState, MemberState } from './state.ts';
 
 /** An instruction, and its commands in the order that this cluster needs; `alarm` is also ended. */
 export function freeSpace(
-  state: Shell & Pick<ClusterState, 'revision' | 'compactTo' | 'compactedUpTo' | 'lacksRoot'>,
+  state: Shell &
+    Pick<ClusterState, 'revision' | 'compactTo' | 'compactedUpTo' | 'lacksRoot' | 'hasAuth'>,
   alarm?: 'NOSPACE',
 ): { readonly how: string; readonly commands: readonly string[]; readonly isCompacted: boolean } {
   const members = answering(state);
@@ -19,7 +20,9 @@ export function freeSpace(
     ({ compactedRevision = state.compactedUpTo ?? 0 }) =>
       compactedRevision >= (compactTo ?? state.revision),
   );
-  const isNeeded = !isCompacted && (members.length === 0 || !members.every(isFree));
+  // Others may have been defragmented while one was down.
+  const large = members.filter((each) => !alarm || each.dbSizeBytes >= (quotaOf(each) ?? 0) / 2);
+  const isNeeded = !isCompacted && (members.length === 0 || !large.every(isFree));
   // Waits until the revisions are gone: a defragmentation would keep them.
   const compact = (revision: string): string =>
     etcdctl(state, ['compact', revision, '--physical', ...patiently]);
@@ -44,7 +47,7 @@ export function freeSpace(
     how: `free space in this order${notes.length > 0 ? ` (${notes.join('; ')})` : ''}`,
     commands: [
       ...(isNeeded ? compactSafely : []),
-      ...(order.length > 0 && state.login?.includes('--user')
+      ...(order.length > 0 && (state.hasAuth === true || state.login?.includes('--user'))
         ? // The next member may not know the login token yet.
           order.map((member) => etcdctl(state, defragment, [member]))
         : [etcdctl(state, order.length === 0 ? [...defragment, '--cluster'] : defragment, order)]),

@@ -254,7 +254,9 @@ test('a member that restarted since the last compaction does not lack compaction
   const alarms = [{ memberId: 'x', alarm: 'NOSPACE' }] as const;
   expect(diagnose({ ...healthy, ...full, alarms }, ['active-alarm']).findings).toMatchObject([
     {
-      remedy: expect.stringMatching(/^Free space in this order\. Unless .*--auto-compaction-mode/),
+      remedy: expect.stringMatching(
+        /^Unless something compacts .*--auto-compaction-mode.* First free space in this order$/,
+      ),
     },
   ]);
 });
@@ -657,7 +659,7 @@ test('a compaction is not repeated if only some members were defragmented after 
   const alarms = [{ memberId: 'm1-id', alarm: 'NOSPACE' }] as const;
   const [found] = diagnose({ ...healthy, members, alarms }, ['active-alarm']).findings;
   expect(found?.commands).toEqual([
-    expect.stringMatching(/^etcdctl defrag /),
+    ...names.map(() => expect.stringMatching(/^etcdctl defrag /)),
     expect.stringMatching(/^etcdctl alarm disarm /),
   ]);
 });
@@ -673,7 +675,7 @@ test.each<[ClusterState['compactTo'], version: string, commands: string[]]>([
   const full = all({ dbSizeBytes: 9900, inUseBytes: 9800, version });
   const alarms = [{ memberId: 'm1-id', alarm: 'NOSPACE' }] as const;
   const [found] = diagnose({ ...healthy, ...full, alarms, compactTo }, ['active-alarm']).findings;
-  expect(found?.commands?.slice(0, -2)).toEqual(
+  expect(found?.commands?.slice(0, -4)).toEqual(
     commands.map((each) => `etcdctl ${each} --endpoints 10.0.0.1:2379`),
   );
   expect(found?.remedy.includes('replace KEY with')).toBe(commands.length > 1);
@@ -699,7 +701,7 @@ const broken: readonly [string, Partial<ClusterState>, RegExp][] = [
       ...all({ dbSizeBytes: 9900, inUseBytes: 9000 }),
       alarms: [{ memberId: 'x', alarm: 'NOSPACE' }],
     },
-    /compact 20000.*defrag.*10\.0\.0\.2:2379,10\.0\.0\.3:2379,10\.0\.0\.1:2379.*disarm/,
+    /compact 20000.*defrag.*10\.0\.0\.2:2379.*10\.0\.0\.3:2379.*10\.0\.0\.1:2379.*disarm/,
   ],
   [
     'active-alarm',
@@ -3673,7 +3675,7 @@ const noSpace = [{ alarm: 'NOSPACE', memberId: 'm1-id' }] as ClusterState['alarm
 
 test.each([
   [9800, /^It is compacted already. If a defragmentation leaves it full, .* or leases .* delete/],
-  [900, /^Free space/],
+  [900, /First free space/],
 ])('a full database is compacted to the end, and uses %i of 10,000 bytes', (inUseBytes, remedy) => {
   const full = all({ dbSizeBytes: 9900, inUseBytes, compactedRevision: healthy.revision });
   const found = firstOf('active-alarm', { ...full, alarms: noSpace });
@@ -3755,7 +3757,11 @@ test.each([
     { quotaBytes: undefined, settings: undefined },
     /well below it, only end the alarm/,
   ],
-  ['that far exceeds a lowered quota', { dbSizeBytes: 40_000, inUseBytes: 15_000 }, /^Free space/],
+  [
+    'that far exceeds a lowered quota',
+    { dbSizeBytes: 40_000, inUseBytes: 15_000 },
+    /First free space/,
+  ],
 ])('a full database %s', (_, changed, remedy) => {
   const full = all({ dbSizeBytes: 9900, inUseBytes: 9800, ...changed });
   const found = firstOf('active-alarm', { ...full, alarms: noSpace });
@@ -4384,4 +4390,25 @@ test('the advised backup is not of the member whose data differs', () => {
   expect(diagnose(state, ['backup']).findings[0]?.commands).toEqual([
     'drill backup --to backups --endpoints 10.0.0.2:2379',
   ]);
+});
+
+test('NOSPACE names the only full member, whose free pages need no compaction', () => {
+  const alarms = [{ memberId: 'm2-id', alarm: 'NOSPACE' }] as const;
+  const state = { ...healthy, ...m2({ dbSizeBytes: 10_000 }), alarms };
+  const [found] = diagnose(state, ['active-alarm']).findings;
+  expect(found?.why).toContain('the database of m2 is full');
+  expect(found?.commands?.[0]).toMatch(/^etcdctl defrag /);
+});
+
+test.for([
+  [['m1', 'm3'], true],
+  [['m1'], false],
+] as const)('expired peer certificates of %j explain a member that hangs: %s', ([old, does]) => {
+  const certificates = old.map((name) => ({
+    whose: `the peer certificate of ${name}`,
+    endsAt: startedAt,
+  }));
+  const hangs = m2({ id: undefined, isReached: true, unhealthy: 'no answer' });
+  const [found] = diagnose({ ...healthy, ...hangs, certificates }, ['unhealthy-member']).findings;
+  expect(found?.why.includes('expired peer')).toBe(does);
 });

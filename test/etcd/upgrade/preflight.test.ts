@@ -325,7 +325,9 @@ describe('rejects an upgrade', () => {
       cluster({ alarms: [{ alarm: 'NOSPACE', memberId: 'ab' }] }),
       '3.6.17',
       'the alarm NOSPACE is active: the database is full, and etcd refuses writes',
-      'Free space in this order: `etcdctl compact 8122 --physical --command-timeout 10m`, `etcdctl defrag --command-timeout 10m --cluster`, `etcdctl alarm disarm`.',
+      expect.stringContaining(
+        'free space in this order: `etcdctl compact 8122 --physical --command-timeout 10m`, `etcdctl defrag --command-timeout 10m --cluster`, `etcdctl alarm disarm`.',
+      ),
     ],
     [
       'learner',

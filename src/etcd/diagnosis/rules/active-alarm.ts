@@ -64,9 +64,11 @@ function full(state: ClusterState): Problem {
     };
   const isSure = quotas.length > 0 || known.length === 0;
   const largest = bytes(Math.max(0, ...known.map(({ dbSizeBytes }) => dbSizeBytes)));
+  const filled = known.filter((each) => each.dbSizeBytes >= warnFrom * (quotaOf(each) ?? 0));
+  const whose = filled.length > 0 && filled.length < known.length ? ` of ${nameList(filled)}` : '';
   const problem = {
     severity: 'failure',
-    why: `the alarm NOSPACE is active: the database ${isSure ? 'is' : 'is or was'} full${mostBelow(state)}, and etcd refuses writes`,
+    why: `the alarm NOSPACE is active: the database${whose} ${isSure ? 'is' : 'is or was'} full${mostBelow(state)}, and etcd refuses writes`,
   } as const;
   const align = howToAlignQuotas(state);
   if (align) return { ...problem, remedy: `${align}. Then end the alarm`, commands: [disarm] };
@@ -92,7 +94,9 @@ function full(state: ClusterState): Problem {
     : isNeverCompacted
       ? `Nothing was compacted. ${hasRetention(state) ? tooLong : howToCompact(state)}, or it fills up again. First ${how}`
       : isSure
-        ? `${sentenceCase(how)}${mayRefill ? `. Unless etcd or a program compacts regularly already, also ${startCompacting(state)}` : ''}`
+        ? mayRefill
+          ? `Unless something compacts regularly already, ${startCompacting(state)}, or it fills up again. First ${how}`
+          : sentenceCase(how)
         : `The quota is unknown. If ${largest} is well below it, only end the alarm. Otherwise ${how}`;
   return {
     ...problem,

@@ -8,7 +8,7 @@ import {
 import { issueAnew } from '../flawed-chains.ts';
 import { mayHaveData, neverJoined } from '../../find-members.ts';
 import { quorum } from '../../../facts/quorum.ts';
-import { listed } from '../../../lib/listed.ts';
+import { listed, nameList } from '../../../lib/listed.ts';
 import { drillCommand, etcdctl, listedAs, replacement } from '../commands.ts';
 import { standstillOf } from '../compare-members.ts';
 import { distributionOf } from '../distribution.ts';
@@ -71,7 +71,7 @@ function problemOf(state: ClusterState, member: MemberState): Problem {
     member: name,
     why: `${name} is not healthy (${unhealthy})`,
   } as const;
-  const { onlyFor, endsAt, isForServersOnly, isAutomatic } = peerCertificate(state, name) ?? {};
+  const { onlyFor, isForServersOnly } = peerCertificate(state, name) ?? {};
   if (onlyFor !== undefined)
     return {
       ...failure,
@@ -84,11 +84,22 @@ function problemOf(state: ClusterState, member: MemberState): Problem {
       why: `${name} is not healthy, and its peer certificate is for servers only: other members refuse it`,
       remedy: issueForBoth(name),
     };
-  if (!isAutomatic && endsAt !== undefined && Date.parse(endsAt) < Date.parse(state.takenAt ?? ''))
+  const voters = state.members.filter(({ isLearner }) => !isLearner);
+  const expired = voters.filter((each) => each.name !== name && hasExpired(state, each.name));
+  if (hasExpired(state, name))
     return {
       ...failure,
       why: `${name} is not healthy, and its peer certificate has expired: other members refuse it`,
-      remedy: `Renew the certificate, and restart ${name}`,
+      remedy: `Renew the certificate${expired.length > 0 ? `, and that of ${nameList(expired)}` : ''}, and restart ${name}`,
+    };
+  if (
+    (isReached || unhealthy === 'no leader') &&
+    voters.length - expired.length < quorum(voters.length)
+  )
+    return {
+      ...failure,
+      why: `${failure.why}: it cannot connect to a majority, because of expired peer certificates on ${nameList(expired)}`,
+      remedy: 'Renew every expired peer certificate before another member restarts',
     };
   if (hasOtherAuthority(state, name))
     return {
@@ -172,6 +183,11 @@ function problemOf(state: ClusterState, member: MemberState): Problem {
 
 const peerCertificate = ({ certificates }: ClusterState, name: string) =>
   certificates?.find(({ whose }) => whose === peerCertificateOf(name));
+
+function hasExpired(state: ClusterState, name: string): boolean {
+  const { endsAt = '', isAutomatic } = peerCertificate(state, name) ?? {};
+  return !isAutomatic && Date.parse(endsAt) < Date.parse(state.takenAt ?? '');
+}
 
 /** With `--peer-client-cert-file`, the certificate of a peer port does not have to be for clients. */
 const connectWithOtherCertificates = (state: ClusterState): boolean =>
