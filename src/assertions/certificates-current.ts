@@ -1,6 +1,7 @@
 import { observed, type RecordedRun } from '../record/journal/recorded-run.ts';
 import { defineCheck, type Findings } from './assertion.ts';
 import { tooLate } from './evidence/stalls.ts';
+import { readingAll } from './evidence/unreadable.ts';
 
 /** Also if the handshake has not ended after `waitedMs`. */
 const none = 'no certificate';
@@ -13,7 +14,7 @@ const waitedMs = 3000;
 export const certificatesCurrent = defineCheck(
   'certificates-current',
   'Members show their new certificate after every rotation',
-  judge,
+  readingAll('certificate', judge),
 );
 
 function judge(run: RecordedRun): Findings {

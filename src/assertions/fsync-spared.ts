@@ -24,13 +24,16 @@ const options = z.strictObject({
  */
 export const fsyncSpared = defineCheck(
   'fsync-spared',
-  'Load on another disk does not slow down the WAL',
+  'Load on another disk slows down the WAL less than load on its own',
   judge,
   options,
 );
 
 function judge(run: RecordedRun, { fault, times }: z.output<typeof options>): Findings {
   const windows = faultsOf(run).filter(({ name }) => name === fault);
+  const names = new Set(faultsOf(run).map(({ name }) => `\`${name}\``));
+  if (windows.length === 0 && names.size > 0)
+    return { gaps: [`The run has no fault named \`${fault}\`, only ${listed([...names])}`] };
   const [beside, on] = [windows[0], windows.at(-1)];
   if (beside === undefined || on === undefined || beside === on)
     return { skipped: `The comparison needs two \`${fault}\` faults, but this run has fewer` };

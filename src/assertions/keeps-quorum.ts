@@ -26,12 +26,14 @@ function judge(run: RecordedRun): Findings {
   const spans = quorumSpans(started);
   if (spans.length < 2) return { skipped: 'No voter joined, left or went down' };
   const lowest = spans.reduce((one, other) => (other.spare < one.spare ? other : one));
+  const certain = quorumSpans(untilEnded(started)).filter(({ spare }) => spare < 0);
   return {
-    violations: quorumSpans(untilEnded(started))
-      .filter(({ spare }) => spare < 0)
-      .map(lost),
+    violations: certain.map(lost),
     gaps: quorumSpans(onceAnswering(started))
-      .filter(({ spare }) => spare < 0)
+      .filter(
+        ({ spare, fromMs, toMs }) =>
+          spare < 0 && !certain.some((span) => span.fromMs < toMs && fromMs < span.toMs),
+      )
       .map(
         ({ fromMs, toMs, voters, up }) =>
           `Only ${up} of ${voters} voters answered for ${formatDuration(toMs - fromMs)} from ${formatDuration(fromMs)} on (quorum ${quorum(voters)}), because one had just started, or was stopping`,

@@ -4,6 +4,7 @@ import type { Violation } from '../record/verdict.ts';
 import { amount } from '../report/format.ts';
 import { defineCheck, type Findings } from './assertion.ts';
 import { tooLate } from './evidence/stalls.ts';
+import { readingAll } from './evidence/unreadable.ts';
 
 /**
  * Reads `login` observations (`tryLogin`). Old tokens may be gone, so that clients have to log in again; a member
@@ -12,7 +13,7 @@ import { tooLate } from './evidence/stalls.ts';
 export const loginsAccepted = defineCheck(
   'logins-accepted',
   'Every member accepts users who have just logged in',
-  judge,
+  readingAll('login', judge),
 );
 
 function judge(run: RecordedRun): Findings {

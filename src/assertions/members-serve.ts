@@ -76,6 +76,7 @@ function judge(run: RecordedRun, { within: boundMs, during }: z.output<typeof op
             ...unprovenIn(run, step, boundMs),
           ])),
       isTooMany(unserved) &&
+        !isTooMany(unserved - excused) &&
         `Only ${sentence}${stopped.length > 0 ? butStopped(stopped) : ', but the machine was stalled meanwhile'}`,
       !isTooMany(unserved) &&
         isTooMany(unserved + rejected.length) &&

@@ -36,7 +36,7 @@ export const noSpace = defineCheck(
 );
 
 const unrecorded =
-  "The database was full, but the scenario did not record the alarm. Call `observe('alarm', { alarm: 'NOSPACE' })` once every member shows it, and `observe('disarmed', { beganMs })` once it is cleared";
+  "The database was full, but the scenario did not record the alarm. Call `observe('alarm', { alarm: 'NOSPACE' })` once every member shows it, and `observe('disarmed', { beganMs })` once it is cleared, with what `nowMs()` returned before";
 
 const kinds = ['put', 'read', 'delete'] as const;
 type Kind = (typeof kinds)[number];
@@ -54,6 +54,8 @@ function judge(run: RecordedRun, { again: boundMs }: z.output<typeof options>): 
     return Iterator.from(run.history.operations()).some(isOutOfSpace)
       ? { gaps: [unrecorded] }
       : { skipped: 'No member raised the alarm NOSPACE' };
+  if (outages.some(({ disarmingMs, disarmedMs }) => disarmingMs > disarmedMs))
+    return { gaps: ['`beganMs` of `disarmed` lies in the future: take it from `nowMs()`'] };
   const found = outages.map((outage) => judgeOutage(run, outage, boundMs));
   const total = (kind: keyof Counts): number =>
     found.reduce((sum, { counts }) => sum + counts[kind], 0);

@@ -23,6 +23,7 @@ import {
 } from './evidence/silences.ts';
 import { withoutCrashes } from './evidence/without-quorum.ts';
 import { isServed } from '../facts/is-served.ts';
+import { readingAll } from './evidence/unreadable.ts';
 
 /** Fewer requests have no meaningful p99. */
 const fewest = 100;
@@ -42,7 +43,7 @@ const options = z.strictObject({ by: durationOption });
 export const othersSpared = defineCheck(
   'others-spared',
   'Trouble on one member does not slow down the other members',
-  judge,
+  readingAll('spared', judge),
   options,
 );
 

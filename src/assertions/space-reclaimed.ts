@@ -52,6 +52,6 @@ function judge(run: RecordedRun, { percent }: z.output<typeof options>): Finding
     measurements: sized.map(({ member, freed }) =>
       measurement(`freed.${member}`, `Space freed on ${member}`, freed, 'percent'),
     ),
-    held: `At least ${least.toFixed(0)}% freed (${percent}% required) on ${listed([...new Set(sized.map(({ member }) => member))])}`,
+    held: `At least ${Math.floor(least)}% freed (${percent}% required) on ${listed([...new Set(sized.map(({ member }) => member))])}`,
   };
 }

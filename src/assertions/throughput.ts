@@ -141,7 +141,8 @@ function judge(
       ...slow.filter(excuseOf).map((pace) => `Only ${told(pace.value)}, but ${excuseOf(pace)}`),
       ...paces.flatMap(({ name, attempted, outcome }) => [
         ...(attempted > 0 ? [] : ['No write was tried']),
-        outcome !== 'done' && `The run ended during "${name}"`,
+        outcome !== 'done' &&
+          (outcome === 'failed' ? `The step "${name}" failed` : `The run ended during "${name}"`),
       ]),
     ],
     counts: { writes: sum(paces.map(({ acknowledged }) => acknowledged)) },

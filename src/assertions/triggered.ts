@@ -1,5 +1,6 @@
 import { observed, type RecordedRun } from '../record/journal/recorded-run.ts';
 import { defineCheck, type Findings } from './assertion.ts';
+import { readingAll } from './evidence/unreadable.ts';
 
 /**
  * Guards the other checks of a drill that tests one chain of events: passes only if the drill verified each
@@ -8,7 +9,7 @@ import { defineCheck, type Findings } from './assertion.ts';
 export const triggered = defineCheck(
   'triggered',
   'The situation this drill tests did occur',
-  judge,
+  readingAll('trigger', judge),
 );
 
 function judge(run: RecordedRun): Findings {

@@ -85,9 +85,9 @@ export function wasStalled(run: RecordedRun, { startMs, endMs }: Step): boolean 
 /** The steps with this id, in the order they began. */
 export function stepsWithId(run: RecordedRun, id: string): Step[] {
   const steps = stepsOf(run);
-  // Journals of older versions have no ids: there `id` is how the names begin.
-  const hasIds = steps.some((step) => step.id !== undefined);
-  return steps.filter((step) => (hasIds ? step.id === id : step.name.startsWith(id)));
+  const own = steps.filter((step) => step.id === id);
+  // Steps without an id, as in journals of older versions, are found by how their names begin.
+  return own.length > 0 ? own : steps.filter((step) => !step.id && step.name.startsWith(id));
 }
 
 type Part = Pick<Step, 'startMs' | 'endMs' | 'outcome'>;

@@ -14,7 +14,7 @@ import { diskBytesFor } from '../steps/disk-size.ts';
 export default scenario(
   {
     summary:
-      "Load the leader's data disk with noisy neighbours, then its WAL disk. Neighbours on the data disk must not slow down a WAL on its own disk.",
+      "Load the leader's data disk with noisy neighbours, then its WAL disk. Neighbours on the data disk must slow down a WAL on its own disk far less.",
     teaches:
       'This drill shows the value of a dedicated disk for the write-ahead log (WAL). Every write waits for a sync of the WAL, and on a shared disk that sync waits behind all other writes. The result shows the p99 of syncs without a fault, with the data disk throttled and shared with neighbours, and with the same throttle and neighbours on the WAL disk, all from one run, so the speed of the machine cancels out.',
     elects: true,

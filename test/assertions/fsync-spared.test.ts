@@ -180,3 +180,12 @@ test('a throttle that comes before the noise is not part of the time without loa
   expect(verdict.status).toBe('violated');
   expect(verdict.measurements[1]?.label).toMatch(/"noise f\d" and "noise f\d"/);
 });
+
+test('is inconclusive if no fault has its name', () => {
+  expect(fsyncSpared({ fault: 'diskNoisy', times: 4 }).judge(runOf({ events: two }))).toMatchObject(
+    {
+      status: 'inconclusive',
+      summary: 'The run has no fault named `diskNoisy`, only `disk-noisy`',
+    },
+  );
+});

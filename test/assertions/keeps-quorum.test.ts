@@ -130,3 +130,9 @@ test.for([
     expect(verdict.status).toBe(status);
   },
 );
+
+test('gives no excuse for a quorum that was certainly lost', () => {
+  const verdict = judged(memberState('m2', 'killed', 9000), memberState('m3', 'killed', 9000));
+  expect(verdict.status).toBe('violated');
+  expect(verdict).not.toHaveProperty('gaps');
+});

@@ -49,3 +49,10 @@ test.for([
   });
   expect(excuseStalls(run, loginsAccepted().judge(run)).status).toBe(status);
 });
+
+test('is inconclusive if an observation that may be a refusal cannot be read', () => {
+  expect(judged({ kept: true }, { kept: true, refused: true as never })).toMatchObject({
+    status: 'inconclusive',
+    summary: 'Left out 1 `login` observation with missing or wrong fields',
+  });
+});

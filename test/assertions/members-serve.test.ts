@@ -302,3 +302,9 @@ test('a serializable read that hangs from before the step counts, too', () => {
   const hanging = read('k', 2, { at: 9000, tookMs: 5000, member: 'm3' }, true);
   expect(judged([hanging, ...without('m3', 14_000)]).summary).toContain('in the first 4 s');
 });
+
+test('blames no stall if there was none', () => {
+  const verdict = judged(requests((_, t) => t % 500 === 0));
+  expect(verdict.status).toBe('violated');
+  expect(verdict).not.toHaveProperty('gaps');
+});

@@ -182,3 +182,8 @@ test('is inconclusive if the database was full, but the scenario recorded no ala
     summary: expect.stringContaining("observe('alarm', { alarm: 'NOSPACE' })") as string,
   });
 });
+
+test('does not blame etcd for a time from another clock', () => {
+  const wrong = { ...disarmed, data: { beganMs: 1.8e12 } };
+  expect(judge([...asked, again], [raised, wrong]).status).toBe('inconclusive');
+});
