@@ -59,7 +59,7 @@ for pid in $(${findProcesses}); do
   unit=$(sed -n 's,.*/\\([^/]*\\.service\\)$,\\1,p' /proc/$pid/cgroup | head -n 1)
   if controls "$unit" $pid; then
     echo "unit $unit"
-    systemctl show -p BindPaths -p PrivateTmp -p RuntimeDirectory -p RuntimeDirectoryPreserve "$unit" | sed 's/^/property /'
+    systemctl show -p BindPaths -p PrivateTmp -p RemoveIPC -p RuntimeDirectory -p RuntimeDirectoryPreserve "$unit" | sed 's/^/property /'
     # Usually the data is mounted into it from a disk.
     ! stat -fc %T "/proc/$pid/root$data" "/proc/$pid/root$data/member/snap" "/proc/$pid/root\${wal:-$data}" 2>/dev/null | grep -qx tmpfs || systemctl show -p TemporaryFileSystem "$unit" | sed 's/^/property /'
     ${printMovedSource}
@@ -71,8 +71,8 @@ for pid in $(${findProcesses}); do
   # In LXC, the age may be 0, or over a century.
   ps -o etimes= -p $pid 2>/dev/null | { ! read -r age || [ "$age" -eq 0 ] || [ "$age" -gt 1000000000 ] || echo "started $(($(date +%s) - age))"; }
   [ "$name" = k3s-server ] || { ${replacedProgram}; }
-  tr '\\0' '\\n' </proc/$pid/cmdline | sed 's/^/word /'
-  tr '\\0' '\\n' </proc/$pid/environ | sed -n 's/^ETCD_/variable ETCD_/p'
+  tr '\\0\\n' '\\n ' </proc/$pid/cmdline | sed 's/^/word /'
+  tr '\\0\\n' '\\n ' </proc/$pid/environ | sed -n 's/^ETCD_/variable ETCD_/p'
 done
 pod_folders | sort -u | while read -r folder; do grep -l etcd "$folder"/* 2>/dev/null; done | sed 's/^/manifest /'
 ${findKubelet} || echo 'no kubelet'

@@ -38,13 +38,19 @@ const leastReservedBytes = 32 * 1024 ** 2;
  * - `unseen`: this shell may not look there. It may lack groups that etcd has.
  * - `stale`: a mount with a certificate or an output was deleted or replaced outside, so the next start sees something else.
  * - `no output`: the folder of a file in `--log-outputs` is gone. With rotation, etcd creates it.
+ * - `no working folder`: the folder that its unit enters, `entered`, is gone.
  * - `no certificate`, `closed certificate`: a file of TLS or of tokens is gone or empty, or its user may not read it.
  * - `closed folder`, `closed settings`: its user may not enter a folder above one of its files, or not read its configuration file.
  *
  * Those from `moved` on need an etcd in this root, because links in another cannot be followed from here. Relative paths begin at
  * `cwd`, which is relative to `folder`.
  */
-export function printFileFaults(folder: string, invocation: EtcdInvocation, cwd = 'cwd'): string {
+export function printFileFaults(
+  folder: string,
+  invocation: EtcdInvocation,
+  cwd = 'cwd',
+  entered = cwd,
+): string {
   const seen = (path: string) =>
     `${folder}/${path.startsWith('/') ? 'root' : `${quoted(cwd)}/`}${quoted(path)}`;
   const member = `${dataFolderOf(invocation)}/member`;
@@ -91,6 +97,7 @@ set -- $(stat -fc '%a %f %S %b' ${log}/. 2>/dev/null) 0 0 0 0
 needs '??[xs]' '??[xst]' 'closed folder' ${[...new Set(above)].map(seen).join(' ')}
 needs r 'r??' 'closed settings' ${settings.map(seen).join(' ')}
 lacks() { up=$1; until [ -d "$up" -o -L "$up" ]; do up=\${up%/*}; done; [ "$up" != "$1" -a -x "$up" ]; }
+! lacks ${folder}/${quoted(entered)} || echo no working folder
 isClosed() { up=$1; until [ -d "$up" ]; do up=\${up%/*}; done; [ ! -x "$up" ]; }
 isStale() { grep -s '//deleted ' ${folder}/mountinfo | while read -r _ _ _ _ at _; do
   case $1/ in ${folder}/root"$(printf %b "$at")"/*) echo stale ;; esac
@@ -177,6 +184,7 @@ const repairable = {
     'its user may not read and write its database, its write-ahead log or one of their folders, or may not create or write to a file in `--log-outputs`. Correct their owner and mode',
   'no output':
     'the folder of a file in `--log-outputs` is gone, and etcd does not create it. Create it again',
+  'no working folder': 'the `WorkingDirectory` of its unit is gone. Put it back',
   'closed folder':
     'its user may not enter a folder above its data, or above a file that its settings name. Correct the owner and mode',
   'closed certificate':
@@ -186,7 +194,7 @@ const repairable = {
 /** A program that runs before etcd may correct owners, and create folders and certificates. systemd does so for folders. */
 const repaired = {
   anything: Object.values(repairable),
-  folders: [repairable.denied, repairable['no output']],
+  folders: [repairable.denied, repairable['no output'], repairable['no working folder']],
   nothing: [],
 };
 

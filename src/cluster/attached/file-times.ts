@@ -74,7 +74,7 @@ const hasCondition =
  * `--config-file`. A script with a condition may have had the flag at its last start, so a `chmod` proves no edit. For any
  * other, the times of the arguments count, too: the files that may only now name it.
  */
-export const forces = `configured_in() { grep -v '^[[:blank:]]*[#;]' "$1" | sed -nE 's/.*(-config-file|ETCD_CONFIG_FILE)[= ]+"?(\\/[^ "]+).*/\\2/p'; }
+export const forces = `configured_in() { grep -v '^[[:blank:]]*[#;]' "$1" | tr "\\"'" '  ' | sed -nE 's/.*(-config-file|ETCD_CONFIG_FILE)[= ]+(\\/[^ ;]+).*/\\2/p'; }
 forces() {
   while read -r each; do
     grep -qE ${quoted(forcesCluster)} "$each" $(configured_in "$each") || continue

@@ -120,7 +120,7 @@ export async function findHostEtcds(session: Session, host: string): Promise<Hos
       const invocation = { ...started, ...file };
       // The working directory of the process follows a move, unlike that of its unit.
       const base = isStartedDirectly ? nextCwd : undefined;
-      const printFaults = printFileFaults(`/proc/${process('pid')[0]}`, invocation, base);
+      const printFaults = printFileFaults(`/proc/${process('pid')[0]}`, invocation, base, nextCwd);
       const fileFaults = isK3s({ processName }) ? '' : await session.must(printFaults);
       const isGone = process('deleted').length > 0 || fileFaults.includes('moved');
       const pods = manifestsOf(manifests, started.command);

@@ -172,9 +172,13 @@ export function mountsOfUnit(properties: readonly string[]): Mount[] {
     );
   const isPrivate = valuesOf('PrivateTmp').some((value) => value !== 'no');
   const isKept = valuesOf('RuntimeDirectoryPreserve').includes('yes');
-  const runtime = isKept ? [] : valuesOf('RuntimeDirectory').map((name) => `/run/${name}`);
+  // The second is the real place with `DynamicUser=`.
+  const runtime = isKept
+    ? []
+    : valuesOf('RuntimeDirectory').flatMap((name) => [`/run/${name}`, `/run/private/${name}`]);
   const emptied = [
     ...(isPrivate ? ['/tmp', '/var/tmp'] : []),
+    ...(valuesOf('RemoveIPC').includes('yes') ? ['/dev/shm'] : []),
     ...valuesOf('TemporaryFileSystem').map((value) => value.replace(/:.*/, '')),
     ...runtime,
   ].map((path) => ({ path, lost: emptiedIn(path) }));

@@ -5,7 +5,7 @@ export const replacedProgram = `root=/proc/$pid/root
 locate() { # NAME: sets path, as the process would
   case $1 in
     /*) path=$1; return ;;
-    */*) folders=$(readlink /proc/$pid/cwd) ;;
+    */*) folders="$(systemctl show -p WorkingDirectory "$unit" 2>/dev/null | sed 's,^[^/]*,,') $(readlink /proc/$pid/cwd)" ;;
     *) folders=$(tr '\\0' '\\n' </proc/$pid/environ | sed -n 's/^PATH=//p' | tr : ' ') ;;
   esac
   for folder in $folders; do path=$folder/\${1#./}; [ ! -x "$root$path" ] || return; done

@@ -40,6 +40,8 @@ program=$(command -v "$program" || command -v "/proc/$pid/root$program")
 printf 'runs %s\\n' "$words"
 # systemd overlooks a file that was moved into place with an old date.
 for each in $loaded; do changed "$each"; done
+# Only its folder shows that a drop-in was removed.
+for each in $(systemctl show -p UnitPath | sed 's/^UnitPath=//'); do [ ! -d "$each/$unit.d" ] || stat -c 'changed %Y' "$each/$unit.d"; done
 words_of ExecStartPre | while read -r each; do echo 'prepares it'; scripts_changed "$each"; scripts_in "$each" | forces; done
 # systemd creates these folders, and sets their mode. It corrects the owners below one only if its own is wrong.
 for each in $(show StateDirectory | sed 's,[^ ][^ ]*,lib/&,g'; show LogsDirectory | sed 's,[^ ][^ ]*,log/&,g'); do
@@ -55,7 +57,7 @@ if echo "\${program##*/}" | grep -qxE '${etcdNames}' && is_program "$program"; t
 else
   scripts_changed "$words" | grep . || case $program in *sh) printf 'shell %s\\n' "$words" ;; esac
   scripts_in "$words" | forces $loaded
-  { on_disk; printf '%s\\n' "$files"; } | forces
+  { on_disk | while read -r each; do printf '%s\\n' $each; done; printf '%s\\n' $files; } | forces
 fi
 { systemctl show-environment; show Environment; } | sed 's/^/sets /'
 show UnsetEnvironment | sed 's/^/unsets /'
@@ -155,9 +157,13 @@ const nameAndValue = (text: string): Variable => {
   return [name, value.join('=')];
 };
 
-/** Even an empty one makes etcd refuse the flag of that name. */
+/** Even an empty one makes etcd refuse the flag of that name. Those of a process are printed without line breaks. */
 const forEtcd = (variables: readonly Variable[]): Map<string, string> =>
-  new Map(variables.filter(([name]) => name.startsWith('ETCD_')));
+  new Map(
+    variables
+      .filter(([name]) => name.startsWith('ETCD_'))
+      .map(([name, value]) => [name, value.replaceAll('\n', ' ')]),
+  );
 
 /** `systemctl` prints a command without its quotes, so none count. */
 const flagsIn = (command: string): string[] =>

@@ -432,6 +432,9 @@ ${pidOf({ processName: 'etcd', folder: '/var/lib/etcd' })}`;
 test.each([
   ['/var/lib/etcd/wal', ['PrivateTmp=yes', 'RuntimeDirectory=etcd'], false],
   ['/tmp/wal', ['PrivateTmp=no', 'RuntimeDirectory='], false],
+  ['/run/private/etcd/wal', ['RuntimeDirectory=etcd'], true],
+  ['/dev/shm/wal', ['RemoveIPC=yes'], true],
+  ['/dev/shm/wal', ['RemoveIPC=no'], false],
   ['/tmp/wal', ['PrivateTmp=yes'], true],
   ['/srv/wal', ['RuntimeDirectory=etcd', 'BindPaths=/run/etcd:/srv/wal:rbind'], true],
   ['/srv/wal', ['RuntimeDirectory=etcd', 'BindPaths=-/var/run/etcd/a:/srv:rbind'], true],
@@ -982,4 +985,15 @@ test.for([
 ] as const)('a unit with %j prepares %s', async ([lines, prepares]) => {
   const [etcd] = await findHostEtcds(hostWith(['process etcd', 'folder /d', ...lines]), 'h');
   expect(etcd?.prepares).toBe(prepares);
+});
+
+test.runIf(process.platform === 'linux').for([
+  ['', false],
+  ['/moved', true],
+] as const)('a working directory with "%s" at its end is gone: %s', ([end, isGone]) => {
+  using folder = temporaryFolder();
+  const invocation = { command: [], environment: [] };
+  const script = printFileFaults('/proc/self', invocation, 'cwd', `root${folder.path}${end}`);
+  const { stdout } = spawnSync('sh', ['-c', script], { encoding: 'utf8' });
+  expect(stdout.includes('no working folder')).toBe(isGone);
 });

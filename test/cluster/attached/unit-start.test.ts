@@ -214,7 +214,9 @@ onLinux.for([
 
 onLinux.for([
   [[script, reads('env')], 'ARGS=--force-new-cluster', '', true],
+  [[script, reads('e*v')], 'ARGS=--force-new-cluster', '', true],
   [[script, loaded], '', 'Environment=ARGS=--force-new-cluster', true],
+  [[etcd], 'force-new-cluster: true', "ExecStart=etcd --config-file '$PWD/env'", true],
   [[etcd, loaded, 'NeedDaemonReload=yes'], '', 'Environment=ARGS=--force-new-cluster', true],
   [[etcd, loaded], '', 'Environment=UNUSED=--force-new-cluster', false],
   [[etcd], 'ARGS=--force-new-cluster', 'EnvironmentFile=-$PWD/env', true],
@@ -271,4 +273,16 @@ test.for([
     reads: ['#ETCD_A=1,\\', 'ETCD_B=2'],
   };
   expect(nextInvocationOf((kind) => lines[kind] ?? []).environment).toEqual(left);
+});
+
+onLinux('dates the folder of drop-ins, from which one may have been removed', () => {
+  const changed = (first: string) => printedFor([etcd, 'UnitPath=$PWD'], '', first)('changed');
+  expect(changed('unit=u; mkdir u.d; touch -d @5000 u.d')).toEqual(['5000']);
+  expect(changed('unit=u')).toEqual([]);
+});
+
+onLinux('a line break in a variable is no change', () => {
+  const printed = printedFor([etcd, reads('env')], `${args}ETCD_CORS="a,\n b"`);
+  const environment = ['ETCD_CORS=a,  b'];
+  expect(unitStartOf(printed, { ...running, environment }).nextStart).toBe('same');
 });
