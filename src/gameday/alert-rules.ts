@@ -65,6 +65,12 @@ export async function rulesNamedIn({
 
 export const isAlerts = (selector: string): boolean => metricOf(selector) === 'ALERTS';
 
+/** The rules behind a selector of `ALERTS`, if it names its alert: `rules` has no others. */
+export const namedBy = (selector: string, rules: readonly AlertRule[]): Recorded[] =>
+  matchersOf(selector).some(({ label, operator }) => `${label}${operator}` === 'alertname=')
+    ? rulesBehind(selector, rules.map(asRecorded))
+    : [];
+
 export function asRecorded({ name, expr = '', labels = {}, ...rule }: AlertRule): Recorded {
   const fixed = Object.entries(labels).filter(([, value]) => !value.includes('{{'));
   const own = { ...Object.fromEntries(fixed), alertname: name };

@@ -3,11 +3,10 @@ import { z } from 'zod';
 import { accepts } from '../alerts/matcher.ts';
 import { matchersOf, metricOf, selectorsOf } from '../alerts/promql.ts';
 import { observes } from '../alerts/observes.ts';
-import { rulesBehind } from '../alerts/recording-rule.ts';
 import { get } from '../alerts/prometheus.ts';
 import { durationMs, formatDuration } from '../lib/duration.ts';
 import { listed } from '../lib/listed.ts';
-import { asRecorded, isAlerts, recordedBehind, rulesNamedIn } from './alert-rules.ts';
+import { isAlerts, namedBy, recordedBehind, rulesNamedIn } from './alert-rules.ts';
 import { askedOf } from './data-age.ts';
 import type { Condition, Stage } from './plan.ts';
 import { jobOf } from './scrape-times.ts';
@@ -38,7 +37,7 @@ export async function whyBlind(condition: Condition): Promise<string | undefined
       ? undefined
       : (unknownJob(selector, jobs) ?? misspelt(metricOf(selector), metrics));
   const isSilent = (selector: string): boolean => {
-    const own = rulesBehind(selector, rules.map(asRecorded));
+    const own = namedBy(selector, rules);
     return own.length > 0 && !own.some(({ expr }) => observes(expr, (each) => !lackOf(each)));
   };
   const lacks = new Set(exprs.flatMap(selectorsOf).flatMap((each) => lackOf(each) ?? []));
@@ -87,6 +86,6 @@ export async function whyTooSlow(expected: NonNullable<Stage['expectAlert']>, st
   if (leastMs >= durationMs(within))
     return `${waits}, so it cannot fire within ${within}. Raise \`within\`.`;
   return leastMs > stageMs + aroundMs
-    ? `${waits}, but its stage lasts ${formatDuration(stageMs)}. Raise \`for\` of the stage.`
+    ? `${waits}, which is much longer than the fault or pause of its stage. Raise \`for\` of the stage.`
     : undefined;
 }

@@ -30,8 +30,10 @@ export async function durationOf({ cluster, stages }: Plan): Promise<number> {
 export async function faultyMs(stage: Stage | undefined): Promise<number | undefined> {
   if (stage?.drill === undefined || isOwnDrill(stage)) return stage && heldMs(stage);
   const drill = await settleDrill(stage);
-  // The largest cluster, because a drill may take its members in turn.
-  return drill.values?.['hold'] === undefined ? undefined : waitsOf(drill, { members: 9 });
+  const { hold, times, rounds, cycles, mode } = drill.values ?? {};
+  // Only its run tells how long the steps between several faults take.
+  const isRepeated = Number(times ?? rounds ?? cycles ?? 1) > 1 || mode === 'rolling';
+  return hold && !isRepeated ? waitsOf(drill, { members: 9 }) : undefined;
 }
 
 /** About when the last stage begins that breaks something before the day takes a backup itself; undefined if none does. */

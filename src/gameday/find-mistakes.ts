@@ -79,7 +79,8 @@ const forbiddenAlert = ({ expectAlert }: Stage, { hypothesis, stopConditions }: 
     : [];
 
 /** Metrics that are 0 or 1. */
-const isSwitch = /^(?:(?:min|max)\s*\(\s*)?(?:up|etcd_server_has_leader)(?:\{[^}]*\})?[\s)]*$/;
+const isSwitch =
+  /^(?:(?:min|max)(?: by ?\([^)]*\))?\s*\(\s*)?(?:up|etcd_server_(?:has|is)_leader)(?:\{[^}]*\})?[\s)]*$/;
 
 /** In PromQL, a comparison without `bool` drops the values that fail it. */
 function alwaysMet({ query, is = '' }: Condition): Mistake[] {

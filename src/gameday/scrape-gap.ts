@@ -4,7 +4,7 @@ import { matchersOf, metricOf, rangesOf, selectorsOf } from '../alerts/promql.ts
 import { rulesBehind } from '../alerts/recording-rule.ts';
 import { messageOf } from '../lib/errors.ts';
 import { amount, duration } from '../report/format.ts';
-import { asRecorded, isAlerts, rulesNamedIn, rulesReadBy } from './alert-rules.ts';
+import { isAlerts, namedBy, rulesNamedIn, rulesReadBy } from './alert-rules.ts';
 import type { Condition } from './plan.ts';
 import { restartWithin } from './restart-gap.ts';
 import { skippedScrapes } from './skipped-scrapes.ts';
@@ -108,10 +108,7 @@ async function behindOf(condition: Condition & { readonly prometheus: string }) 
   const selectors = exprs
     .flatMap((expr) => scrapedSelectors(expr, recorded))
     // The selectors of an alert's rule stand for it.
-    .filter(
-      (selector) =>
-        rulesBehind(selector, alerts.map(asRecorded)).length === 0 || !isAlerts(selector),
-    );
+    .filter((selector) => namedBy(selector, alerts).length === 0);
   const hasRange = [...exprs, ...recorded.map(({ expr }) => expr)].some(
     (expr) => rangesOf(expr).length > 0,
   );

@@ -11,6 +11,10 @@ test.for([
   ['some or none', true],
   ['(sum(none) or vector(0)) + sum(some)', true],
   ['some and absent(none)', true],
+  ['absent(none{job="a"})', true],
+  ['absent(none == 0)', false],
+  ['absent(some == 0)', true],
+  ['absent(ALERTS)', false],
 ] as const)('%s observes something: %s', ([expr, does]) => {
   expect(observes(expr, (selector) => selector === 'some')).toBe(does);
 });

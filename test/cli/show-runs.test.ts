@@ -92,4 +92,7 @@ test('lists a game day with its own result', async () => {
   expect(await listRuns(folder.path)).toMatchObject([
     { href: 'report.html', look: { word: 'Failed' }, finding: day.reason },
   ]);
+  const killed = { ...day, state: 'running', stages: [{ title: 'Drill kill', state: 'failed' }] };
+  writeFileSync(join(folder.path, 'gameday.json'), JSON.stringify(killed));
+  expect(await listRuns(folder.path)).toMatchObject([{ look: { word: 'Failed' } }]);
 });

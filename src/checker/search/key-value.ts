@@ -73,7 +73,7 @@ const verbs = { get: 'read', put: 'put', append: 'appended' } as const;
 
 function tellCall(key: string, { kind, value }: KeyValueCall): string {
   const preposition = kind === 'append' ? 'to' : 'at';
-  // Values grow at their end, so that is where they differ.
+  // Values grow at their end, so they usually differ there.
   const shown =
     value.length > 48
       ? `${value.length} characters ending in ${textOf(value.slice(-30))}`

@@ -24,7 +24,7 @@ export const planLines = (
 ): string[] => [
   ...sourceLines(plan.snapshot, { summary, ...(manifest && { manifest }) }),
   `  tool: ${toolText(plan.tool)}`,
-  ...olderToolLines(plan.tool, manifest?.etcdVersion ?? summary.clusterVersion),
+  ...olderToolLines(plan.tool, summary.clusterVersion),
   `  cluster token: ${plan.token}`,
   ...oldTokenLines(plan, summary),
   '  members:',
@@ -114,6 +114,7 @@ function toolText(tool: Tool): string {
   return `${tool.program} ${tool.version} (${place}); start the members with etcd ${tool.version}`;
 }
 
+/** `version` is that of the cluster: during an upgrade, some members are ahead. */
 const olderToolLines = (tool: Tool, version: string): string[] =>
   version !== '' && minorOf(tool.version) < minorOf(version)
     ? [

@@ -10,6 +10,7 @@ import {
 import { basename, dirname, join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { daySchema } from '../../gameday/day.ts';
+import { judgeDay } from '../../gameday/judge-day.ts';
 import { lookOfSaved } from '../../gameday/page.ts';
 import { dayFile } from '../../gameday/write-report.ts';
 import { explained, messageOf } from '../../lib/errors.ts';
@@ -82,7 +83,11 @@ async function gameDay(place: string): Promise<Result> {
     () => daySchema.parse(JSON.parse(readFileSync(join(place, dayFile), 'utf8'))),
     (reason) => `Could not read ${dayFile}: ${reason}`,
   );
-  return { startedAt: day.startedAt, look: lookOfSaved(day), finding: day.reason ?? day.plan };
+  // What has failed counts, even if the day has no end.
+  const soFar = judgeDay(day, undefined);
+  const shown = day.state === 'running' && soFar.state === 'failed' ? { ...day, ...soFar } : day;
+  const open = `${day.plan}${day.state === 'running' ? ': it is still running, or drill was killed' : ''}`;
+  return { startedAt: day.startedAt, look: lookOfSaved(shown), finding: shown.reason ?? open };
 }
 
 async function withoutJournal(place: string): Promise<Result | undefined> {

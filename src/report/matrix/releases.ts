@@ -28,6 +28,9 @@ export interface KeptFigures {
   readonly notices: readonly string[];
 }
 
+/** Of every line, also one that was cut off. */
+const start = '{"schema":1,"run"';
+
 /** Appends the runs that the file does not have yet, and returns all. Creates the file if needed. */
 export const keepFigures = (path: string, runs: readonly RunResult[]): KeptFigures =>
   explained(
@@ -35,10 +38,7 @@ export const keepFigures = (path: string, runs: readonly RunResult[]): KeptFigur
       const text = existsSync(path) ? readFileSync(path, 'utf8') : '';
       const lines = text.split('\n').map((line) => (line === '' ? undefined : figuresIn(line)));
       const before = lines.flatMap((line) => line ?? []);
-      if (
-        before.length === 0 &&
-        (lines.filter((line) => line === null).length > 1 || text.includes('\0'))
-      )
+      if (before.length === 0 && !start.startsWith(text.trim().slice(0, start.length)))
         throw new Error(
           'it has other content. Name a new file, or one that `--history` has written',
         );

@@ -4402,7 +4402,8 @@ test('NOSPACE names the only full member, whose free pages need no compaction', 
 
 test.for([
   [['m1', 'm3'], true],
-  [['m1'], false],
+  [['m1'], true],
+  [['m3'], false],
 ] as const)('expired peer certificates of %j explain a member that hangs: %s', ([old, does]) => {
   const certificates = old.map((name) => ({
     whose: `the peer certificate of ${name}`,

@@ -65,7 +65,10 @@ function full(state: ClusterState): Problem {
   const isSure = quotas.length > 0 || known.length === 0;
   const largest = bytes(Math.max(0, ...known.map(({ dbSizeBytes }) => dbSizeBytes)));
   const filled = known.filter((each) => each.dbSizeBytes >= warnFrom * (quotaOf(each) ?? 0));
-  const whose = filled.length > 0 && filled.length < known.length ? ` of ${nameList(filled)}` : '';
+  const whose =
+    quotas.length === known.length && filled.length > 0 && filled.length < known.length
+      ? ` of ${nameList(filled)}`
+      : '';
   const problem = {
     severity: 'failure',
     why: `the alarm NOSPACE is active: the database${whose} ${isSure ? 'is' : 'is or was'} full${mostBelow(state)}, and etcd refuses writes`,

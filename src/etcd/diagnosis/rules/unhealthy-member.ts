@@ -92,13 +92,12 @@ function problemOf(state: ClusterState, member: MemberState): Problem {
       why: `${name} is not healthy, and its peer certificate has expired: other members refuse it`,
       remedy: `Renew the certificate${expired.length > 0 ? `, and that of ${nameList(expired)}` : ''}, and restart ${name}`,
     };
-  if (
-    (isReached || unhealthy === 'no leader') &&
-    voters.length - expired.length < quorum(voters.length)
-  )
+  const lacksLeader = expired.some(({ isLeader }) => isLeader);
+  const lacksMajority = voters.length - expired.length < quorum(voters.length);
+  if ((isReached || unhealthy === 'no leader') && (lacksLeader || lacksMajority))
     return {
       ...failure,
-      why: `${failure.why}: it cannot connect to a majority, because of expired peer certificates on ${nameList(expired)}`,
+      why: `${failure.why}: it cannot connect anew to ${lacksMajority ? 'a majority' : 'the leader'}, because of expired peer certificates on ${nameList(expired)}`,
       remedy: 'Renew every expired peer certificate before another member restarts',
     };
   if (hasOtherAuthority(state, name))
