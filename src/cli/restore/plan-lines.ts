@@ -24,7 +24,7 @@ export const planLines = (
 ): string[] => [
   ...sourceLines(plan.snapshot, { summary, ...(manifest && { manifest }) }),
   `  tool: ${toolText(plan.tool)}`,
-  ...olderToolLines(plan.tool, summary.clusterVersion),
+  ...olderToolLines(plan.tool, summary.clusterVersion || (manifest?.etcdVersion ?? '')),
   `  cluster token: ${plan.token}`,
   ...oldTokenLines(plan, summary),
   '  members:',

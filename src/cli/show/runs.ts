@@ -10,7 +10,6 @@ import {
 import { basename, dirname, join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { daySchema } from '../../gameday/day.ts';
-import { judgeDay } from '../../gameday/judge-day.ts';
 import { lookOfSaved } from '../../gameday/page.ts';
 import { dayFile } from '../../gameday/write-report.ts';
 import { explained, messageOf } from '../../lib/errors.ts';
@@ -83,11 +82,14 @@ async function gameDay(place: string): Promise<Result> {
     () => daySchema.parse(JSON.parse(readFileSync(join(place, dayFile), 'utf8'))),
     (reason) => `Could not read ${dayFile}: ${reason}`,
   );
-  // What has failed counts, even if the day has no end.
-  const soFar = judgeDay(day, undefined);
-  const shown = day.state === 'running' && soFar.state === 'failed' ? { ...day, ...soFar } : day;
-  const open = `${day.plan}${day.state === 'running' ? ': it is still running, or drill was killed' : ''}`;
-  return { startedAt: day.startedAt, look: lookOfSaved(shown), finding: shown.reason ?? open };
+  const { startedAt, state, reason = day.plan, stages } = day;
+  if (state !== 'running') return { startedAt, look: lookOfSaved(day), finding: reason };
+  const failed = stages.find((stage) => ['failed', 'cleanup-failed'].includes(stage.state));
+  return {
+    startedAt,
+    look: lookOfSaved(failed ? { ...day, state: 'failed' } : day),
+    finding: `${failed ? `${failed.title} failed` : day.plan}. The day is still running, or drill was killed`,
+  };
 }
 
 async function withoutJournal(place: string): Promise<Result | undefined> {

@@ -59,7 +59,8 @@ for pid in $(${findProcesses}); do
   unit=$(sed -n 's,.*/\\([^/]*\\.service\\)$,\\1,p' /proc/$pid/cgroup | head -n 1)
   if controls "$unit" $pid; then
     echo "unit $unit"
-    systemctl show -p BindPaths -p PrivateTmp -p RemoveIPC -p RuntimeDirectory -p RuntimeDirectoryPreserve "$unit" | sed 's/^/property /'
+    systemctl show -p BindPaths -p PrivateTmp -p RuntimeDirectory -p RuntimeDirectoryPreserve "$unit" | sed 's/^/property /'
+    [ "$(stat -Lc %u:%g /proc/$pid)" = 0:0 ] || systemctl show -p RemoveIPC "$unit" | sed 's/^/property /'
     # Usually the data is mounted into it from a disk.
     ! stat -fc %T "/proc/$pid/root$data" "/proc/$pid/root$data/member/snap" "/proc/$pid/root\${wal:-$data}" 2>/dev/null | grep -qx tmpfs || systemctl show -p TemporaryFileSystem "$unit" | sed 's/^/property /'
     ${printMovedSource}

@@ -8,7 +8,7 @@ locate() { # NAME: sets path, as the process would
     */*) folders="$(systemctl show -p WorkingDirectory "$unit" 2>/dev/null | sed 's,^[^/]*,,') $(readlink /proc/$pid/cwd)" ;;
     *) folders=$(tr '\\0' '\\n' </proc/$pid/environ | sed -n 's/^PATH=//p' | tr : ' ') ;;
   esac
-  for folder in $folders; do path=$folder/\${1#./}; [ ! -x "$root$path" ] || return; done
+  for folder in $folders; do path=$folder/\${1#./}; [ ! -f "$root$path" ] || [ ! -x "$root$path" ] || return; done
   path=$(readlink /proc/$pid/exe | sed -n 's/ (deleted)$//p')
 }
 differs() { [ -n "$path" ] && ! [ "$root$path" -ef /proc/$pid/exe ] && ! cmp -s "$root$path" /proc/$pid/exe; }

@@ -19,6 +19,7 @@ import { refusedByClients } from './announced-address.ts';
 import { issueForBoth } from './peer-address.ts';
 import { keepsRestarting } from './restarts.ts';
 import { serverCertificateOf, peerCertificateOf } from '../read-certificates.ts';
+import { heldStatus } from '../read-state.ts';
 import { judged, type Problem, type Rule } from '../rule.ts';
 import type { ClusterState, MemberState } from '../state.ts';
 import { hidesPeers, linkTo } from '../unreached.ts';
@@ -92,14 +93,6 @@ function problemOf(state: ClusterState, member: MemberState): Problem {
       why: `${name} is not healthy, and its peer certificate has expired: other members refuse it`,
       remedy: `Renew the certificate${expired.length > 0 ? `, and that of ${nameList(expired)}` : ''}, and restart ${name}`,
     };
-  const lacksLeader = expired.some(({ isLeader }) => isLeader);
-  const lacksMajority = voters.length - expired.length < quorum(voters.length);
-  if ((isReached || unhealthy === 'no leader') && (lacksLeader || lacksMajority))
-    return {
-      ...failure,
-      why: `${failure.why}: it cannot connect anew to ${lacksMajority ? 'a majority' : 'the leader'}, because of expired peer certificates on ${nameList(expired)}`,
-      remedy: 'Renew every expired peer certificate before another member restarts',
-    };
   if (hasOtherAuthority(state, name))
     return {
       ...failure,
@@ -108,6 +101,15 @@ function problemOf(state: ClusterState, member: MemberState): Problem {
     };
   if (unhealthy !== undefined && refusesLogins.test(unhealthy))
     return { ...failure, remedy: `Restart ${name}: ${restartForLogins}` };
+  const lacksLeader = expired.some(({ isLeader }) => isLeader);
+  const lacksMajority = voters.length - expired.length < quorum(voters.length);
+  const isCutOff = unhealthy === 'no leader' || (isReached && !heldStatus(member));
+  if (isCutOff && (lacksLeader || lacksMajority))
+    return {
+      ...failure,
+      why: `${failure.why}: it cannot connect anew to ${lacksMajority ? 'a majority' : 'the leader'}, because of expired peer certificates on ${nameList(expired)}`,
+      remedy: 'Renew every expired peer certificate before another member restarts',
+    };
   const { how, commands } = replacement(state, name);
   const check = `Read the log of ${name}, and check its disk and the connections between its peer port and the other members${notAllowed(state, member)}`;
   // A member whose disk hangs still answers what it knows.
