@@ -1,7 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import { isAfterStart } from '../../etcd/diagnosis/edited.ts';
 import type { Machine } from '../../etcd/diagnosis/machine.ts';
-import type { EtcdInvocation } from './etcd-settings.ts';
+import { isSwitchedOn } from '../../etcd/is-switched-on.ts';
+import { type EtcdInvocation, settingOf } from './etcd-settings.ts';
 import { changed, changedAtMs, forces, scriptsChanged } from './file-times.ts';
 
 /** Programs that are installed side by side have their version in the name. */
@@ -100,6 +101,12 @@ export const forcedStart: EtcdInvocation = {
   command: ['etcd', '--force-new-cluster'],
   environment: [],
 };
+
+/** `forcedStart` is only a suspicion: a script may have a condition. */
+export const isSurelyForced = (next: EtcdInvocation | undefined): boolean =>
+  next !== undefined &&
+  next.command !== forcedStart.command &&
+  isSwitchedOn(settingOf(next, 'force-new-cluster'));
 
 /**
  * The flags and variables that the unit names now. Where a script or an unloaded edit hides them, only

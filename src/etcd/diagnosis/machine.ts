@@ -27,6 +27,8 @@ export interface Machine extends AsyncDisposable {
   readonly fileChangedAtMs?: number;
   readonly unitChangedAtMs?: number;
   readonly nextStart?: 'same' | 'other';
+  /** Its unit now has `--force-new-cluster`. */
+  readonly isForcedNext?: boolean;
   /** For members without metrics. */
   readonly startedAtMs?: number;
   /** Since the start of its container or service; undefined if it has no CPU limit. */

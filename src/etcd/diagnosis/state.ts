@@ -101,6 +101,8 @@ const memberState = z.object({
   initialCluster: z.string().optional(),
   /** Whether it reports the flag `--force-new-cluster`. */
   isForced: z.boolean().optional(),
+  /** Whether its unit now has that flag. */
+  isForcedNext: z.boolean().optional(),
   /** The host that runs it, if known. */
   host: z.string().optional(),
   /** Whether it runs in a container, where a loopback address leads to no other program. */

@@ -42,6 +42,7 @@ export async function watchMember(
     ...(machine.fileChangedAtMs && { fileChangedAtMs: machine.fileChangedAtMs }),
     ...(machine.unitChangedAtMs && { unitChangedAtMs: machine.unitChangedAtMs }),
     ...(machine.nextStart && { nextStart: machine.nextStart }),
+    ...(machine.isForcedNext && { isForcedNext: true }),
     ...(machine.startedAtMs && { startedAtMs: machine.startedAtMs }),
     ...(machine.host && { host: machine.host }),
     ...(machine.hasOwnNetwork && { hasOwnNetwork: true }),

@@ -4,6 +4,8 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { lacksOfSettings } from '../../../src/cluster/attached/limits.ts';
 import {
+  forcedStart,
+  isSurelyForced,
   mayStartOtherwise,
   nextInvocationOf,
   printUnitStart,
@@ -285,4 +287,11 @@ onLinux('a line break in a variable is no change', () => {
   const printed = printedFor([etcd, reads('env')], `${args}ETCD_CORS="a,\n b"`);
   const environment = ['ETCD_CORS=a,  b'];
   expect(unitStartOf(printed, { ...running, environment }).nextStart).toBe('same');
+});
+
+test('a suspicion of `--force-new-cluster` is no certainty', () => {
+  const environment = ['ETCD_FORCE_NEW_CLUSTER=true'];
+  expect(isSurelyForced({ command: ['etcd'], environment })).toBe(true);
+  expect(isSurelyForced({ command: ['etcd'], environment: [] })).toBe(false);
+  expect(isSurelyForced({ ...forcedStart })).toBe(false);
 });

@@ -4413,3 +4413,21 @@ test.for([
   const [found] = diagnose({ ...healthy, ...hangs, certificates }, ['unhealthy-member']).findings;
   expect(found?.why.includes('expired peer')).toBe(does);
 });
+
+test('a unit that was edited to force a new cluster fails', () => {
+  expect(diagnose({ ...healthy, ...m2({ isForcedNext: true }) }).findings).toMatchObject([
+    { rule: 'own-cluster', severity: 'failure', member: 'm2' },
+  ]);
+});
+
+test('does not wait for a fourth voter if the other three all differ', () => {
+  const members = [
+    ...healthy.members.map((each) => ({
+      ...each,
+      differsFrom: names.map((name) => `${name}-id`).filter((id) => id !== each.id),
+    })),
+    { ...member('m4'), id: undefined, differsFrom: undefined },
+  ];
+  const [found] = diagnose({ ...healthy, listed: undefined, members }, ['different-data']).findings;
+  expect(found?.remedy).toContain('Save the data of each');
+});

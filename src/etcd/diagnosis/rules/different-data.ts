@@ -94,11 +94,20 @@ function problemOf(state: ClusterState, differing: readonly MemberState[]): Prob
         : `the members have different data, so clients read different values: after the same log, ${listed(evidence)}`,
   } as const;
   const silent = state.members.filter(({ id, isLearner }) => id === undefined && !isLearner);
+  const voters = state.members.filter(({ isLearner }) => !isLearner);
+  // The silent ones may agree with anybody.
+  const mayAgree =
+    silent.length > 0 &&
+    voters.some(
+      ({ id, differsFrom = [] }) =>
+        id !== undefined &&
+        voters.filter((other) => !differsFrom.includes(other.id ?? '')).length > voters.length / 2,
+    );
   const first = `Run this again once ${nameList(silent)} can answer: a majority may then agree. Only if that is impossible, save`;
   if (most.length === 0)
     return {
       ...failure,
-      remedy: `Perhaps each was restored from a different backup. ${silent.length > 0 ? first : 'Save'} the data of each, choose one file, stop all members, and restore all of them from this file with \`drill restore\``,
+      remedy: `Perhaps each was restored from a different backup. ${mayAgree ? first : 'Save'} the data of each, choose one file, stop all members, and restore all of them from this file with \`drill restore\``,
       commands: saveEach(state, wrong),
     };
   // Under load, small differences show only between some of the members.

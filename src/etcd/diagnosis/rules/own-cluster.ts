@@ -27,6 +27,16 @@ export const ownCluster: Rule = (state) => {
         remedy: `Remove that setting from the flags, variables or configuration file of ${name}, and only then restart it`,
       })),
     };
+  const edited = members.filter(({ isForcedNext }) => isForcedNext);
+  if (edited.length > 0)
+    return {
+      problems: edited.map(({ name }) => ({
+        severity: 'failure',
+        member: name,
+        why: `the unit of ${name} now sets \`force-new-cluster\`: if it starts like that, it forms a separate cluster`,
+        remedy: `Remove that setting from the unit of ${name}, its variables or the configuration file that it names`,
+      })),
+    };
   if (members.some(({ settings }) => settings === undefined))
     return { unseen: withoutFlags(state) };
   const isRancher = distributionOf(state)?.bundle?.includes('RKE2') === true;
