@@ -5,7 +5,7 @@ const [empty, constant, varying] = [0, 1, 2];
 
 /** With a plain selector, or one for what is up, `absent` asks for missing series on purpose. */
 const asksForSeries =
-  /^\w+\s*\(\s*(?!ALERTS)[\w:]*(?:\{[^}]*\})?(?:\[\w+\])?(?: offset \w+)?\s*(?:== ?1|> ?0)?\s*\)$/;
+  /^\w+\s*\(\s*(?!ALERTS)(?:[\w:]*(?:\{[^}]*\})?(?:\[\w+\])?(?: offset \w+)?|up(?:\{[^}]*\})?\s*(?:== ?1|> ?0))\s*\)$/;
 
 /** Whether any series can change the result of an expression, if only some of its selectors may have series. */
 export function observes(expr: string, mayHaveSeries: (selector: string) => boolean): boolean {

@@ -13,7 +13,8 @@ test.for([
   ['some and absent(none)', true],
   ['absent(none{job="a"})', true],
   ['absent(none == 0)', false],
-  ['absent(none == 1)', true],
+  ['absent(up == 1)', true],
+  ['absent(none > 0)', false],
   ['absent(some == 0)', true],
   ['absent(ALERTS)', false],
 ] as const)('%s observes something: %s', ([expr, does]) => {
