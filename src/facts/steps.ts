@@ -82,12 +82,17 @@ export function wasStalled(run: RecordedRun, { startMs, endMs }: Step): boolean 
   return isExplained(run, { fromMs: startMs, toMs: endMs, forMs: (endMs - startMs) / 2 });
 }
 
-/** The steps with this id, in the order they began. */
+/** The steps that drill adds to those of every scenario. */
+const aroundScenario =
+  /^(?:Start (?:the cluster|Prometheus|a cluster from each power cut)|Wait (?:for a steady state|until the alerts have cleared)|Evaluate the alert rules|Keep the load running until .*|Check the final state)$/;
+
+/** The steps with this id, or else those of the scenario whose names begin with it, in the order they began. */
 export function stepsWithId(run: RecordedRun, id: string): Step[] {
   const steps = stepsOf(run);
   const own = steps.filter((step) => step.id === id);
-  // Steps without an id, as in journals of older versions, are found by how their names begin.
-  return own.length > 0 ? own : steps.filter((step) => !step.id && step.name.startsWith(id));
+  return own.length > 0
+    ? own
+    : steps.filter(({ name }) => name.startsWith(id) && !aroundScenario.test(name));
 }
 
 type Part = Pick<Step, 'startMs' | 'endMs' | 'outcome'>;

@@ -136,3 +136,20 @@ test('gives no excuse for a quorum that was certainly lost', () => {
   expect(verdict.status).toBe('violated');
   expect(verdict).not.toHaveProperty('gaps');
 });
+
+test('a certain loss of the quorum does not hide a doubtful one', () => {
+  const verdict = judged(
+    memberState('m2', 'killed', 3000),
+    memberState('m3', 'killed', 3000),
+    memberState('m2', 'running', 4000),
+    memberState('m3', 'running', 4000),
+    memberState('m2', 'stopped', 9000),
+    { type: 'observation', t: 16_000, name: 'ended', member: 'm2', data: {} },
+    memberState('m3', 'killed', 10_000),
+    memberState('m3', 'running', 12_000),
+  );
+  expect(verdict).toMatchObject({
+    status: 'violated',
+    gaps: [expect.stringContaining('from 10 s')],
+  });
+});

@@ -1,0 +1,22 @@
+import { expect, test } from 'vitest';
+import { stepsWithId } from '../../src/facts/steps.ts';
+import { finalStep, steadyStep } from '../../src/run/timeline.ts';
+import { runOf } from '../fixtures/run-builder.ts';
+
+const steps = [
+  { step: 'Start the cluster' },
+  { step: steadyStep },
+  { step: 'Start m1' },
+  { step: 'Start m2', id: 'second' },
+  { step: finalStep },
+];
+const run = runOf({ events: steps.map((step, t) => ({ type: 'step.started', t, ...step })) });
+
+test.for([
+  ['second', ['Start m2']],
+  ['Start', ['Start m1', 'Start m2']],
+  ['Wait', []],
+  ['Check', []],
+] as const)('`%s` names the steps %j', ([id, names]) => {
+  expect(stepsWithId(run, id).map(({ name }) => name)).toEqual(names);
+});
