@@ -6,6 +6,9 @@ import { isOwnDrill } from './try-strike.ts';
 /** Estimates of everything besides waiting, in ms. */
 const aroundMs = { drill: 20_000, fault: 10_000, backup: 10_000, rehearse: 60_000 };
 
+/** More than a healthy cluster needs to recover between two faults of a drill. */
+const betweenFaultsMs = 60_000;
+
 /** The longest that a pause or an exercise lasts, or a fault is held. */
 function heldMs({ fault, exercise, pause, for: length }: Stage): number | undefined {
   const usual = (pause && '10m') ?? (exercise && '30m') ?? (fault && '30s');
@@ -31,9 +34,9 @@ export async function faultyMs(stage: Stage | undefined): Promise<number | undef
   if (stage?.drill === undefined || isOwnDrill(stage)) return stage && heldMs(stage);
   const drill = await settleDrill(stage);
   const { hold, times, rounds, cycles, mode } = drill.values ?? {};
-  // Only its run tells how long the steps between several faults take.
-  const isRepeated = Number(times ?? rounds ?? cycles ?? 1) > 1 || mode === 'rolling';
-  return hold && !isRepeated ? waitsOf(drill, { members: 9 }) : undefined;
+  if (!hold || mode === 'rolling') return undefined;
+  const repeats = Number(times ?? rounds ?? cycles ?? 1) - 1;
+  return waitsOf(drill, { members: 9 }) + repeats * betweenFaultsMs;
 }
 
 /** About when the last stage begins that breaks something before the day takes a backup itself; undefined if none does. */

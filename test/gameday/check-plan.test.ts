@@ -310,6 +310,9 @@ test.for([
   [{ pause: 'Stop one' }, false],
   [{ drill: 'pause', for: '10s' }, true],
   [{ drill: 'pause', for: '3m' }, false],
+  [{ drill: 'kill', for: '10s', set: { times: 2 } }, true],
+  [{ drill: 'kill', for: '10s', set: { times: 3 } }, false],
+  [{ drill: 'kill', for: '10s', set: { mode: 'rolling' } }, false],
 ] as const)('%j is too short for a rule that waits 3 min: %s', async ([stage, isShort]) => {
   await using server = await prometheusWith({ duration: 180 });
   const expectAlert = { prometheus: server.prometheus, name: 'Down', within: '5m' };
