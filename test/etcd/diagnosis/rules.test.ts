@@ -4404,14 +4404,15 @@ test.for([
   [['m1', 'm3'], true],
   [['m1'], true],
   [['m3'], false],
-] as const)('expired peer certificates of %j explain a member that hangs: %s', ([old, does]) => {
+] as const)('expired peer certificates of %j may explain a silent member: %s', ([old, does]) => {
   const certificates = old.map((name) => ({
     whose: `the peer certificate of ${name}`,
     endsAt: startedAt,
   }));
   const hangs = m2({ id: undefined, isReached: true, unhealthy: 'no answer' });
   const [found] = diagnose({ ...healthy, ...hangs, certificates }, ['unhealthy-member']).findings;
-  expect(found?.why.includes('expired peer')).toBe(does);
+  expect(/Whatever the cause, .* expired peer/.test(found?.why ?? '')).toBe(does);
+  expect(found?.remedy).toContain(does ? 'diagnose again' : 'If it hangs');
 });
 
 test('a unit that was edited to force a new cluster fails', () => {

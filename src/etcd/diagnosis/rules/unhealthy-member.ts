@@ -104,11 +104,12 @@ function problemOf(state: ClusterState, member: MemberState): Problem {
   const lacksLeader = expired.some(({ isLeader }) => isLeader);
   const lacksMajority = voters.length - expired.length < quorum(voters.length);
   const isCutOff = unhealthy === 'no leader' || (isReached && !heldStatus(member));
+  // Open connections outlive a certificate, so it does not have to be the cause.
   if (isCutOff && (lacksLeader || lacksMajority))
     return {
       ...failure,
-      why: `${failure.why}: it cannot connect anew to ${lacksMajority ? 'a majority' : 'the leader'}, because of expired peer certificates on ${nameList(expired)}`,
-      remedy: 'Renew every expired peer certificate before another member restarts',
+      why: `${failure.why}. Whatever the cause, it cannot connect anew to ${lacksMajority ? 'a majority' : 'the leader'}, because of expired peer certificates on ${nameList(expired)}`,
+      remedy: `Renew every expired peer certificate before any member restarts. If ${name} is still not healthy then, diagnose again`,
     };
   const { how, commands } = replacement(state, name);
   const check = `Read the log of ${name}, and check its disk and the connections between its peer port and the other members${notAllowed(state, member)}`;
