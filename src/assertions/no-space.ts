@@ -38,6 +38,9 @@ export const noSpace = defineCheck(
 const unrecorded =
   "The database was full, but the scenario did not record the alarm. Call `observe('alarm', { alarm: 'NOSPACE' })` once every member shows it, and `observe('disarmed', { beganMs })` once it is cleared, with what `nowMs()` returned before";
 
+const unrecordedEnd =
+  "Puts were accepted after the alarm, but the scenario did not record that it was cleared. Call `observe('disarmed', { beganMs })` then, with what `nowMs()` returned before";
+
 const kinds = ['put', 'read', 'delete'] as const;
 type Kind = (typeof kinds)[number];
 
@@ -56,6 +59,7 @@ function judge(run: RecordedRun, { again: boundMs }: z.output<typeof options>): 
       : { skipped: 'No member raised the alarm NOSPACE' };
   if (outages.some(({ disarmingMs, disarmedMs }) => disarmingMs > disarmedMs))
     return { gaps: ['`beganMs` of `disarmed` lies in the future: take it from `nowMs()`'] };
+  if (lacksItsEnd(run, outages.at(-1))) return { gaps: [unrecordedEnd] };
   const found = outages.map((outage) => judgeOutage(run, outage, boundMs));
   const total = (kind: keyof Counts): number =>
     found.reduce((sum, { counts }) => sum + counts[kind], 0);
@@ -67,6 +71,12 @@ function judge(run: RecordedRun, { again: boundMs }: z.output<typeof options>): 
     held: found.map(({ held }) => held).join('. '),
   };
 }
+
+/** Puts were accepted again in a scenario that ran to its end, so it may have cleared the alarm. */
+const lacksItsEnd = (run: RecordedRun, outage: Outage | undefined): boolean =>
+  outage?.disarmedMs === Infinity &&
+  !brokenOffIn(run) &&
+  firstPutAfter(run, outage.raisedMs) !== undefined;
 
 /** One accepted put is no recovery if the database is full again. */
 function fullAgain(run: RecordedRun, disarmedMs = Infinity): string | undefined {

@@ -56,6 +56,13 @@ describe('no-space', () => {
     expect(judge([...asked, again], [raised, more, disarmed]).status).toBe('held');
   });
 
+  test('does not blame etcd if the scenario left out the end of the alarm', () => {
+    expect(judge([...asked, again], [raised])).toMatchObject({
+      status: 'inconclusive',
+      summary: expect.stringContaining('did not record that it was cleared'),
+    });
+  });
+
   test('ignores other alarms', () => {
     const corrupt = { ...raised, data: { alarm: 'CORRUPT' } } as JournalEvent;
     expect(judge([again], [corrupt]).status).toBe('not-exercised');
