@@ -37,7 +37,7 @@ export function renderList(
       ${
         runs.length === 0
           ? html`<p class="empty">No run yet. Start one with <code>drill run partition</code>.</p>`
-          : scrolling('Runs', table('runs', ['Result', 'Run', 'Finding', 'Started'], rows))
+          : scrolling('Runs', table('runs', ['Result', 'Run', 'Finding', 'Time'], rows))
       }
     </section>`,
     footer: html`drill ${drillVersion}`,
