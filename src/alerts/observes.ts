@@ -1,23 +1,29 @@
-import { children, type Node, parse } from './promql.ts';
+import { children, type Node, nodes, parse } from './promql.ts';
 
 /** What the result of an expression can be. */
 const [empty, constant, varying] = [0, 1, 2];
 
-/** With a plain selector, or one for what is up, `absent` asks for missing series on purpose. */
-const asksForSeries =
-  /^\w+\s*\(\s*(?!ALERTS)(?:[\w:]*(?:\{[^}]*\})?(?:\[\w+\])?(?: offset \w+)?|up(?:\{[^}]*\})?\s*(?:== ?1|> ?0))\s*\)$/;
+/** A filter that every healthy member passes. */
+const isUp = /^(?:up|etcd_server_has_leader)\s*(?:\{.*\})?\s*(?:[=>]=\s*1|(?:>|!=)\s*0)$/;
 
 /** Whether any series can change the result of an expression, if only some of its selectors may have series. */
 export function observes(expr: string, mayHaveSeries: (selector: string) => boolean): boolean {
+  const textOf = ({ from, to }: Node): string => expr.slice(from, to);
+  // Unless it filters them, `absent` asks for missing series on purpose.
+  const asksForSeries = (absent: Node): boolean =>
+    nodes(absent).every((each) =>
+      each.name === 'BinaryExpr' ? isUp.test(textOf(each)) : !textOf(each).startsWith('ALERTS'),
+    );
   const resultOf = (node: Node): number => {
-    const text = expr.slice(node.from, node.to);
-    if (node.name === 'VectorSelector') return mayHaveSeries(text) ? varying : empty;
+    if (node.name === 'VectorSelector') return mayHaveSeries(textOf(node)) ? varying : empty;
     const parts = children(node).map(resultOf);
-    if (node.name === 'FunctionCall' && text.startsWith('absent'))
-      return asksForSeries.test(text) ? varying : Math.max(constant, ...parts);
+    if (node.name === 'FunctionCall' && textOf(node).startsWith('absent'))
+      return asksForSeries(node) ? varying : Math.max(constant, ...parts);
     if (node.getChild('Or')) return Math.max(parts[0] ?? empty, parts.at(-1) ?? empty);
     const needed = node.getChild('Unless') ? parts.slice(0, 1) : parts;
     return needed.includes(empty) ? empty : Math.max(constant, ...parts);
   };
-  return resultOf(parse(expr)) === varying;
+  // The parser reads `a or b offset 1m < c` as if the offset were around `a or b`.
+  const undelayed = expr.replaceAll(/\boffset\s+-?\d\w*/gi, ({ length }) => ' '.repeat(length));
+  return resultOf(parse(undelayed)) === varying;
 }

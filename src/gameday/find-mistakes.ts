@@ -108,7 +108,8 @@ const literalFolder = (field: string, path: string | false | undefined): Mistake
     : [];
 
 const durationAsText = ({ pause = '', for: length }: Stage): Mistake[] =>
-  length === undefined && /^(?:[\d.]+ ?(?:[smh]|(?:sec|second|min|minute|hour)s?) ?)+$/.test(pause)
+  length === undefined &&
+  /^(?!10 ?m[a-z]*$)(?:[\d.]+ ?(?:[smh]|(?:sec|second|min|minute|hour)s?) ?)+$/.test(pause)
     ? [
         {
           at: ['pause'],

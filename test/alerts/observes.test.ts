@@ -17,6 +17,12 @@ test.for([
   ['absent(none > 0)', false],
   ['absent(some == 0)', true],
   ['absent(ALERTS)', false],
+  ['absent(sum(none))', true],
+  ['absent(none{job=~"old-[0-9]{2}"})', true],
+  ['absent_over_time((up{job="a"} != 0)[5m:])', true],
+  ['absent(etcd_server_has_leader >= 1)', true],
+  ['absent(up == 0)', false],
+  ['some == 0 or none offset 5m < none', true],
 ] as const)('%s observes something: %s', ([expr, does]) => {
   expect(observes(expr, (selector) => selector === 'some')).toBe(does);
 });

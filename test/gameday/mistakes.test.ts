@@ -338,6 +338,7 @@ test.for([
 
 test.for([
   [{ pause: '5m' }, 1],
+  [{ pause: '10 min' }, 0],
   [{ pause: '1h 30 min' }, 1],
   [{ pause: '30 seconds' }, 1],
   [{ pause: '5m', for: '5m' }, 0],
