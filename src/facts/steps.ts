@@ -84,7 +84,7 @@ export function wasStalled(run: RecordedRun, { startMs, endMs }: Step): boolean 
 
 /** The steps that drill adds to those of every scenario. */
 const aroundScenario =
-  /^(?:Start (?:the cluster|Prometheus|a cluster from each power cut)|Wait (?:for a steady state|until the alerts have cleared)|Evaluate the alert rules|Keep the load running until .*|Check the final state)$/;
+  /^(?:Start (?:Prometheus|a cluster from each power cut)|Wait (?:for a steady state|until the alerts have cleared)|Evaluate the alert rules|Keep the load running until \d+ (?:power cuts|operations)|Check the final state)$/;
 
 /** The steps with this id, or else those of the scenario whose names begin with it, in the order they began. */
 export function stepsWithId(run: RecordedRun, id: string): Step[] {
@@ -92,7 +92,9 @@ export function stepsWithId(run: RecordedRun, id: string): Step[] {
   const own = steps.filter((step) => step.id === id);
   return own.length > 0
     ? own
-    : steps.filter(({ name }) => name.startsWith(id) && !aroundScenario.test(name));
+    : steps
+        .slice(steps[0]?.name === 'Start the cluster' ? 1 : 0)
+        .filter(({ name }) => name.startsWith(id) && !aroundScenario.test(name));
 }
 
 type Part = Pick<Step, 'startMs' | 'endMs' | 'outcome'>;

@@ -8,13 +8,17 @@ const steps = [
   { step: steadyStep },
   { step: 'Start m1' },
   { step: 'Start m2', id: 'second' },
+  { step: 'Start the cluster' },
+  { step: 'Keep the load running until m1 is back' },
+  { step: 'Keep the load running until 500 operations' },
   { step: finalStep },
 ];
 const run = runOf({ events: steps.map((step, t) => ({ type: 'step.started', t, ...step })) });
 
 test.for([
   ['second', ['Start m2']],
-  ['Start', ['Start m1', 'Start m2']],
+  ['Start', ['Start m1', 'Start m2', 'Start the cluster']],
+  ['Keep', ['Keep the load running until m1 is back']],
   ['Wait', []],
   ['Check', []],
 ] as const)('`%s` names the steps %j', ([id, names]) => {
