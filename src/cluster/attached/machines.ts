@@ -20,7 +20,7 @@ import { readRancher } from './rancher.ts';
 import { invocationOf, readInvocation, unlessBroken } from './read-invocation.ts';
 import { readScriptTimes } from './read-process.ts';
 import { openHostShell } from './ssh.ts';
-import { isSurelyForced } from './unit-start.ts';
+import { isSurelyForced, mayStartOtherwise } from './unit-start.ts';
 
 /** Settings that rules read. No others are kept: they may contain secrets. */
 const read = [
@@ -187,7 +187,9 @@ async function onHost(host: string, info: MemberInfo, target: Place['target']): 
       host,
       ...factsOf(etcd.invocation),
       ...etcd.starts,
-      ...(isSurelyForced(etcd.nextInvocation) && { isForcedNext: true }),
+      // In a shell command that has not changed, the flag has a condition.
+      ...(mayStartOtherwise(etcd.starts) &&
+        isSurelyForced(etcd.nextInvocation) && { isForcedNext: true }),
       ...afterScript(data, etcd.isStartedDirectly ? (etcd.prepares ?? 'nothing') : 'anything'),
       ...(await joiningOf(etcd, info, (script) => session.must(script))),
       // The flags of k3s are not for its etcd, whose file it writes after its own start.

@@ -42,7 +42,7 @@ printf 'runs %s\\n' "$words"
 # systemd overlooks a file that was moved into place with an old date.
 for each in $loaded; do changed "$each"; done
 # Only its folder shows that a drop-in was removed.
-for each in $(systemctl show -p UnitPath | sed 's/^UnitPath=//'); do [ ! -d "$each/$unit.d" ] || stat -c 'changed %Y' "$each/$unit.d"; done
+for each in $(systemctl show -p UnitPath | sed 's/^UnitPath=//'); do [ ! -d "$each/$unit.d" ] || stat -c 'folder %Y' "$each/$unit.d"; done
 words_of ExecStartPre | while read -r each; do echo 'prepares it'; scripts_changed "$each"; scripts_in "$each" | forces; done
 # systemd creates these folders, and sets their mode. It corrects the owners below one only if its own is wrong.
 for each in $(show StateDirectory | sed 's,[^ ][^ ]*,lib/&,g'; show LogsDirectory | sed 's,[^ ][^ ]*,log/&,g'); do
@@ -72,8 +72,11 @@ export function unitStartOf(
   running: EtcdInvocation,
 ): Pick<Machine, 'nextStart' | 'unitChangedAtMs'> {
   if (printed('next').length > 0) return { nextStart: 'other' };
-  const unitChangedAtMs = changedAtMs(printed('changed').join());
-  const dated = { ...(unitChangedAtMs && { unitChangedAtMs }) };
+  const dateOf = (...kinds: string[]) => {
+    const unitChangedAtMs = changedAtMs(kinds.flatMap((kind) => printed(kind)).join());
+    return { ...(unitChangedAtMs && { unitChangedAtMs }) };
+  };
+  const dated = dateOf('changed', 'folder');
   const variables = variablesOf(printed);
   const own = forEtcd(running.environment.map(nameAndValue));
   const [[command], [inShell]] = [printed('starts'), printed('shell')];
@@ -86,7 +89,9 @@ export function unitStartOf(
     isDeepStrictEqual(forEtcd([...variables]), own);
   if (!isSame) return { ...dated, nextStart: 'other' };
   // `ExecStartPre` may write the files anew.
-  return printed('prepares').length > 0 ? dated : { ...dated, nextStart: 'same' };
+  if (printed('prepares').length > 0) return dated;
+  // The temporary file of an editor changes the folder, too.
+  return { ...dateOf('changed'), nextStart: 'same' };
 }
 
 /** If a script or another program starts etcd, only the times of the files tell. */

@@ -278,9 +278,14 @@ test.for([
 });
 
 onLinux('dates the folder of drop-ins, from which one may have been removed', () => {
-  const changed = (first: string) => printedFor([etcd, 'UnitPath=$PWD'], '', first)('changed');
-  expect(changed('unit=u; mkdir u.d; touch -d @5000 u.d')).toEqual(['5000']);
-  expect(changed('unit=u')).toEqual([]);
+  const first = 'unit=u; mkdir u.d; touch -d @4000000000 u.d';
+  const dateWith = (env: string) =>
+    unitStartOf(printedFor([etcd, reads('env'), 'UnitPath=$PWD'], env, first), {
+      ...running,
+      environment: [],
+    }).unitChangedAtMs;
+  expect(dateWith(`${args}ETCD_NAME=other`)).toBe(4e12);
+  expect(dateWith(args)).toBeLessThan(4e12);
 });
 
 onLinux('a line break in a variable is no change', () => {

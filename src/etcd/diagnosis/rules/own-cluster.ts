@@ -34,7 +34,7 @@ export const ownCluster: Rule = (state) => {
         severity: 'failure',
         member: name,
         why: `the unit of ${name} now sets \`force-new-cluster\`: if it starts like that, it forms a separate cluster`,
-        remedy: `Remove that setting from the unit of ${name}, its variables or the configuration file that it names`,
+        remedy: `Remove that setting from the unit of ${name}, its variables or the configuration file that it names, and run \`systemctl daemon-reload\``,
       })),
     };
   if (members.some(({ settings }) => settings === undefined))
