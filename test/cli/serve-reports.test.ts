@@ -68,3 +68,8 @@ test('the page of a running drill shows its state, and becomes the finished repo
   expect(await page.title()).toBe('Passed: partition');
   await page.close();
 });
+
+test('says why a run has no report', async () => {
+  cpSync('reports/sample/run.json', join(folder, 'kept', 'run.json'));
+  expect((await get('/kept/')).body).toContain('Only the result of this run was kept');
+});

@@ -76,8 +76,8 @@ export function doneLines(
     ...(others === ''
       ? []
       : [`Next: restore ${others} with the commands of the plan, unless that is done.`]),
-    `${others === '' ? 'Next' : 'Then'}: ${ofRoot}start all members${quotaText(summary)}, and run`,
-    `  ${program()} restore verify ${quoted(plan.snapshot)} --endpoints HOST:PORT,…${summary.authEnabled ? ' --user root' : ''}${verifyFlags(plan.bump, summary)}`,
+    `${others === '' ? 'Next' : 'Then'}: ${ofRoot}start all members${quotaText(summary)}, and run${summary.authEnabled ? ', as a user with the role `root`,' : ''}`,
+    `  ${program()} restore verify ${quoted(plan.snapshot)} --endpoints HOST:PORT,…${verifyFlags(plan.bump, summary)}`,
   ];
 }
 
@@ -107,6 +107,7 @@ const logLines = (plan: RestorePlan): string[] =>
     ? []
     : [
         '  if etcd starts with `--wal-dir`, name that folder here, too: with the old log, it serves the old data',
+        '  (if that folder is inside the data directory, move the restored `member/wal` there instead)',
       ];
 
 function toolText(tool: Tool): string {

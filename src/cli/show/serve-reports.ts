@@ -75,7 +75,10 @@ async function pageFor(
   if (isRunning(place)) return cached(place, async () => renderRunning(await readRun(place)));
   const report = join(place, 'report.html');
   if (existsSync(report)) return readFile(report, 'utf8');
-  return existsSync(join(place, 'journal.jsonl')) ? renderReport(await readRun(place)) : undefined;
+  if (existsSync(join(place, 'journal.jsonl'))) return renderReport(await readRun(place));
+  return existsSync(join(place, 'run.json'))
+    ? 'Only the result of this run was kept, in run.json: it has no report.'
+    : undefined;
 }
 
 /** The latest page of each folder that changes. */

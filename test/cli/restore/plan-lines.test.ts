@@ -124,10 +124,10 @@ test('says to restore the other hosts before anything starts, and to raise the q
   );
   const raw = doneLines({ plan, summary: { ...summary, isRaw: true }, probed: [] }, () => 112);
   expect(raw.at(-1)).toMatch(/ restore verify .* --skip-hash-check$/);
-  expect(done(112).at(-1)).not.toMatch(/--skip-hash-check|--user/);
+  expect(done(112).at(-1)).not.toMatch(/--skip-hash-check/);
   const locked = { ...summary, authEnabled: true };
-  expect(doneLines({ plan, summary: locked, probed: [] }, () => 112).at(-1)).toContain(
-    '--user root',
+  expect(doneLines({ plan, summary: locked, probed: [] }, () => 112).at(-2)).toContain(
+    'role `root`',
   );
   expect(planLines({ plan, summary: large, probed: [] }, flags)).toContain(
     '  the database (3.00 GiB) exceeds the default quota of 2 GiB: start every member with `--quota-backend-bytes=6442450944`, or the first write fails',
