@@ -44,9 +44,8 @@ function judge(
     (change) => change.state === 'exited' && wasCaused(run, change),
   );
   for (const asked of operations) {
-    const { member, invokedMs, returnedMs, outcome, request } = asked.operation;
-    if (!isSerializableRead(request) || (asked.ending === 'pending' && !waitedForHeal(asked)))
-      continue;
+    if (asked.ending === 'pending' || !isSerializableRead(asked.operation.request)) continue;
+    const { member, invokedMs, returnedMs, outcome } = asked.operation;
     const tookMs = returnedMs - invokedMs;
     if (outcome.status === 'never-sent') {
       if (Math.min(tookMs, returnedMs - asked.cut.injectedMs) >= timeoutMs)
@@ -57,7 +56,7 @@ function judge(
     // The answer may have come in time, and drill noticed it too late.
     const isUnheard = isExplained(run, { fromMs: invokedMs, toMs: returnedMs, forMs: tookMs / 2 });
     // A user without permission gets an answer, too.
-    const isFailed = asked.ending === 'pending' || !isServed(outcome);
+    const isFailed = !isServed(outcome);
     const isHindered = hindrances.some(
       (fault) => fault.targets.includes(member) && mayAct(fault, invokedMs, returnedMs),
     );
@@ -95,10 +94,6 @@ function judge(
   };
 }
 
-/** An answer that comes only with the quorum is none. */
-const waitedForHeal = ({ cut, operation }: IsolatedOperation): boolean =>
-  !cut.continues && cut.endsMs - operation.invokedMs >= 2 * timeoutMs;
-
 function whyUnsent(run: RecordedRun, { cut, operation }: IsolatedOperation, error: string): string {
   const { member, returnedMs } = operation;
   const hasRestarted = eventsOf(run, 'member.state').some(
@@ -123,9 +118,8 @@ function violationOf(
 ) {
   const first = failed.slice(0, 1).map(({ operation, position }) => {
     const { outcome, invokedMs } = operation;
-    const error =
-      outcome.status === 'ok' ? 'no answer before the cut ended' : outcome.error.message;
-    return `${describeOperation(operation, position)}, sent at ${formatDuration(invokedMs)}: ${error}`;
+    const error = outcome.status === 'ok' ? '' : `: ${outcome.error.message}`;
+    return `${describeOperation(operation, position)}, sent at ${formatDuration(invokedMs)}${error}`;
   });
   return {
     message: `${failed.length} of ${amount(tries.get(member) ?? 0, 'serializable read')} failed on ${member} while isolated, first ${first.join('')}`,

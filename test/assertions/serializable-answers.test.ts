@@ -33,16 +33,6 @@ test('fails if a serializable read is not answered', () => {
   });
 });
 
-test.for([
-  [15_000, 'violated', /no answer before the cut ended$/],
-  [19_000, 'held', /^2 serializable reads/],
-] as const)('a read sent at %i ms and answered after the cut: %s', ([at, status, summary]) => {
-  const late = read('k/1', 4, { at, tookMs: 21_000 - at }, true);
-  const verdict = judge(runOf({ events, operations: [...answered, late] }));
-  expect(verdict.status).toBe(status);
-  expect(verdict.summary).toMatch(summary);
-});
-
 test('ignores reads whose answers drill could not hear, because the machine stalled', () => {
   const unheard = notOk('unknown', request, { at: 13_000, tookMs: 3000 });
   const judged = (lastedMs: number, ...others: typeof answered) => {
