@@ -59,7 +59,15 @@ function judge(run: RecordedRun, { again: boundMs }: z.output<typeof options>): 
       : { skipped: 'No member raised the alarm NOSPACE' };
   if (outages.some(({ disarmingMs, disarmedMs }) => disarmingMs > disarmedMs))
     return { gaps: ['`beganMs` of `disarmed` lies in the future: take it from `nowMs()`'] };
-  if (lacksItsEnd(run, outages.at(-1))) return { gaps: [unrecordedEnd] };
+  const acceptedMs = acceptedWithoutEnd(run, outages.at(-1));
+  if (acceptedMs !== undefined) {
+    const before = (outage: Outage) =>
+      whileOut(run, { ...outage, disarmingMs: Math.min(outage.disarmingMs, acceptedMs) });
+    return {
+      violations: outages.flatMap((each) => before(each).violations),
+      gaps: [unrecordedEnd],
+    };
+  }
   const found = outages.map((outage) => judgeOutage(run, outage, boundMs));
   const total = (kind: keyof Counts): number =>
     found.reduce((sum, { counts }) => sum + counts[kind], 0);
@@ -72,11 +80,11 @@ function judge(run: RecordedRun, { again: boundMs }: z.output<typeof options>): 
   };
 }
 
-/** Puts were accepted again in a scenario that ran to its end, so it may have cleared the alarm. */
-const lacksItsEnd = (run: RecordedRun, outage: Outage | undefined): boolean =>
-  outage?.disarmedMs === Infinity &&
-  !brokenOffIn(run) &&
-  firstPutAfter(run, outage.raisedMs) !== undefined;
+/** When a put was accepted in a scenario that ran to its end, and may have cleared the alarm without saying so. */
+const acceptedWithoutEnd = (run: RecordedRun, outage: Outage | undefined): number | undefined =>
+  outage?.disarmedMs === Infinity && !brokenOffIn(run)
+    ? firstPutAfter(run, outage.raisedMs)
+    : undefined;
 
 /** One accepted put is no recovery if the database is full again. */
 function fullAgain(run: RecordedRun, disarmedMs = Infinity): string | undefined {

@@ -61,6 +61,8 @@ describe('no-space', () => {
       status: 'inconclusive',
       summary: expect.stringContaining('did not record that it was cleared'),
     });
+    const undeleted = notOk('unknown', aDelete, { at: 2300 }, full);
+    expect(judge([...asked, undeleted, again], [raised]).status).toBe('violated');
   });
 
   test('ignores other alarms', () => {
