@@ -18,9 +18,25 @@ type ForeignResult = { readonly operations: number } & (
 
 /** Judges the text of a history without revisions. */
 export function judgeForeign(format: ForeignFormat, text: string, budget: Budget): ForeignResult {
-  return format === 'jepsen-kv'
-    ? search(parseJepsenKv(text), keyValue, budget)
-    : search(parseJepsenRegister(text), register, budget);
+  if (format === 'jepsen-kv') return search(parseJepsenKv(text), keyValue, budget);
+  const operations = parseJepsenRegister(text);
+  const result = search(operations, register, budget);
+  if (result.state !== 'illegal' || !mayEndInValue(text, operations)) return result;
+  const wholeLines = parseJepsenRegister(text.slice(0, text.lastIndexOf('\n')));
+  if (search(wholeLines, register, budget).state === 'illegal') return result;
+  const reason =
+    'Only the last line shows a violation, and it may be cut off. Remove it, or end it with a line break if it is whole';
+  return { operations: result.operations, state: 'unknown', reason };
+}
+
+/** Whether the text ends with what may be the beginning of a longer value that was read. */
+function mayEndInValue(
+  text: string,
+  operations: readonly SearchOperation<RegisterCall>[],
+): boolean {
+  const end = /:ok\s+:read\s+(\S+)$/.exec(text)?.[1];
+  const values = ['nil', ...operations.map(({ call }) => ('to' in call ? call.to : call.value))];
+  return end !== undefined && values.some((value) => value !== end && value.startsWith(end));
 }
 
 function search<Call>(
@@ -100,15 +116,18 @@ function mapsIn(content: string): Map<string, string>[] {
   );
 }
 
+/** On the console, in `jepsen.log` or in `history.txt`. */
+const registerLine =
+  /(?:^|jepsen\.util(?: -|:)? )(\d+)\s+:(invoke|ok|fail|info)\s+:([\w-]+)\s+(.*)$/;
+
 /**
  * Jepsen's log of one register, with fields separated by tabs. A read that failed or was lost says nothing, and a write
  * that failed did not happen: both are left out. A failed compare-and-set is an answer. Any other operation without an
  * answer, with `:info` or `:timed-out`, is unknown.
  */
 export function parseJepsenRegister(text: string): SearchOperation<RegisterCall>[] {
-  const pattern = /jepsen\.util - (\d+)\s+:(invoke|ok|fail|info)\s+:([\w-]+)\s+(.*)$/;
   const lineOf = (content: string, at: number): Line | undefined => {
-    const [, client, type, name, value = ''] = pattern.exec(content) ?? [];
+    const [, client, type, name, value = ''] = registerLine.exec(content) ?? [];
     if (type === undefined || name === undefined) return undefined;
     // An error may follow the value, even that of an answer. In EDN a comma is white space.
     const bare = value
@@ -117,7 +136,7 @@ export function parseJepsenRegister(text: string): SearchOperation<RegisterCall>
       .replace(/^\[[\s,]*([^\s,]+)[\s,]+([^\s,]+?)[\s,]*\]$/, '[$1 $2]');
     if (!isOnOneRegister(type, name, bare))
       throw new DrillError(
-        `line ${at + 1} of the history is not an operation on a single register: expected \`:read nil\`, \`:write 1\` or \`:cas [1 2]\`, received \`${content.trim()}\`. Split a history of several registers into one file for each.`,
+        `line ${at + 1} of the history is not an operation on a single register: expected \`:read nil\`, \`:write 1\` or \`:cas [1 2]\`, received \`${content.trim()}\`. ${text.endsWith(`\n${content}`) ? 'The file ends within this line: if it was cut off, remove the line. Otherwise split' : 'Split'} a history of several registers into one file for each.`,
       );
     const isLost = value.includes(':timed-out');
     return {

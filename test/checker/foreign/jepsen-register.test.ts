@@ -152,3 +152,26 @@ test.each(['[1, 2]', '[1,2]', '[ 1 2,]'])('the comma of %s is white space', (pai
   expect(judge(...begun, `0 :ok :cas ${pair}`, ...read(2)).state).toBe('legal');
   expect(judge(...begun, `0 :fail :cas ${pair}`, ...read(1)).state).toBe('illegal');
 });
+
+test.for([
+  ['63', 'unknown'],
+  ['ni', 'unknown'],
+  ['63\n', 'illegal'],
+  ['64', 'illegal'],
+] as const)('a log that ends with a read of %j after a write of 638 is %s', ([end, state]) => {
+  const written = ['0 :invoke :write 638', '0 :ok :write 638'];
+  expect(judge(...written, '0 :invoke :read nil', `0 :ok :read ${end}`).state).toBe(state);
+});
+
+test('says that a last line may be cut off', () => {
+  expect(() => judge('0 :invoke :cas [1 2]', '0 :ok :cas [1')).toThrow('if it was cut off');
+});
+
+test.for([
+  'INFO [2024-01-06 15:07:52,664] jepsen worker 0 - jepsen.util ',
+  '2025-01-06 15:07:52,664{GMT}\tINFO\t[jepsen worker 0] jepsen.util: ',
+  '',
+])('reads lines that begin with %j', (prefix) => {
+  const text = `${prefix}0\t:invoke\t:read\tnil\n${prefix}0\t:ok\t:read\t1\n`;
+  expect(judgeForeign('jepsen-register', text, ampleBudget()).state).toBe('illegal');
+});
