@@ -29,6 +29,8 @@ export interface VerifiedRestore {
   readonly newest: number;
   /** How many keys of the backup that have no lease it lacked then. */
   readonly goneKeys: number;
+  /** And how many had another value. */
+  readonly changedKeys: number;
   /** HashKV of every endpoint at `revision`; undefined where etcd does not hash a compacted one. */
   readonly hash: number | undefined;
   /** The voters of the restored cluster. */
@@ -106,7 +108,9 @@ export async function verifyRestore(
     newest,
     keys: served,
     leasedKeys: summary.leasedKeys,
-    goneKeys: newest > revision ? await answerOf(client, countGone(client, summary)) : 0,
+    ...(newest > revision
+      ? await answerOf(client, countSince(client, summary))
+      : { goneKeys: 0, changedKeys: 0 }),
     hash,
     alarms,
     ...(await compareAccess(client, summary)),
@@ -130,14 +134,19 @@ async function refuseStaleMembers(client: EtcdClient, version: string): Promise<
     );
 }
 
-async function countGone(client: EtcdClient, summary: SnapshotSummary): Promise<number> {
-  const names = new FingerprintSet();
-  for await (const { key } of readKeys(client, { revision: 0 }))
+async function countSince(client: EtcdClient, summary: SnapshotSummary) {
+  const [names, pairs] = [new FingerprintSet(), new FingerprintSet()];
+  for await (const { key, value } of readKeys(client, { revision: 0 })) {
     names.add(fingerprint(Buffer.from(key)));
-  let gone = 0;
-  for await (const { key, lease } of storedKeys(summary))
-    if (lease === 0n && !names.has(fingerprint(key))) gone += 1;
-  return gone;
+    pairs.add(fingerprint(Buffer.concat([key, value])));
+  }
+  const counts = { goneKeys: 0, changedKeys: 0 };
+  for await (const { key, value, lease } of storedKeys(summary)) {
+    if (lease !== 0n) continue;
+    if (!names.has(fingerprint(key))) counts.goneKeys += 1;
+    else if (!pairs.has(fingerprint(Buffer.concat([key, value])))) counts.changedKeys += 1;
+  }
+  return counts;
 }
 
 function unhashed(error: unknown): undefined {

@@ -30,12 +30,13 @@ export function changeLines(
       : '';
   const first = log.beginOfLast() ?? log.newest('changed')[0]?.revision;
   const begin = log.beginOfAll() ?? 0;
+  const lastExpired = log.lastExpired() ?? 0;
   return [
     `${where}, between revision ${from} and ${to}${olderText}:`,
     ...shown.map((change) => `  ${changeText(change)}${timeText(change.revision, backups)}`),
     ...(log.expired() > 0
       ? [
-          `  expired or deleted: keys with a lease, ${amount(log.expired(), 'time')}, last at revision ${log.lastExpired()}`,
+          `  expired or deleted: keys with a lease, ${amount(log.expired(), 'time')}, last at revision ${lastExpired}`,
         ]
       : []),
     ...(more > 0 ? [`  and ${amount(more, 'more change')}`] : []),
@@ -52,6 +53,7 @@ export function changeLines(
           ...((log.firstDeleted() ?? begin) < begin ? [newestOnly(begin)] : []),
           ...(log.beginOfLast() === undefined && log.changes() > 1 ? [lastOnly] : []),
         ]),
+    ...(lastExpired > (first ?? 0) ? [leased(lastExpired)] : []),
   ];
 }
 
@@ -96,6 +98,9 @@ const split = (begin: number): string =>
 
 const newestOnly = (first: number): string =>
   `That leaves out the deletions before revision ${first}. To undo one of them, name the revision before it.`;
+
+const leased = (last: number): string =>
+  `If keys with a lease were deleted by mistake, name the revision before that (${last - 1} for the last time), and \`--without-lease\`. They then never expire, so leave locks out.`;
 
 const lastOnly =
   'That is before the last overwrite. To undo earlier ones too, name the revision before the first that was a mistake.';

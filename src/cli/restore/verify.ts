@@ -71,6 +71,7 @@ export function verifiedLines(proof: VerifiedRestore, file: string): string[] {
     newest,
     leasedKeys,
     goneKeys,
+    changedKeys,
     hash,
     members,
     formerMembers,
@@ -86,7 +87,8 @@ export function verifiedLines(proof: VerifiedRestore, file: string): string[] {
   const unstarted = notAsked.filter(looksStale);
   const isVerified = missingAccess.length + extraAccess.length === 0 && !hasLostKeys(proof);
   const word = isVerified ? 'verified' : 'inconclusive';
-  const what = isVerified && goneKeys === 0 ? `${file} completely` : `the keys of ${file}`;
+  const what =
+    isVerified && goneKeys + changedKeys === 0 ? `${file} completely` : `the keys of ${file}`;
   const serves = `${what}: ${amount(keys, 'key')} at revision ${revision}${hash === undefined ? ',' : `; hash ${hash}`} at`;
   const empty = `inconclusive: ${file} has no keys, so there was nothing to compare. Is it the right file?`;
   return [
@@ -121,6 +123,11 @@ export function verifiedLines(proof: VerifiedRestore, file: string): string[] {
     ...(goneKeys > 0
       ? [
           `  WARNING: it now lacks ${count(goneKeys)} of the backup's ${amount(keys - leasedKeys, 'key')} without a lease. They were deleted since, or etcd runs on another restore`,
+        ]
+      : []),
+    ...(changedKeys > 0
+      ? [
+          `  WARNING: it now has other values for ${count(changedKeys)} of the backup's ${amount(keys - leasedKeys, 'key')} without a lease. They were written since, or etcd runs on another restore`,
         ]
       : []),
     ...onlyIn('backup', missingAccess, 'cluster'),

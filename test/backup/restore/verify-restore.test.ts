@@ -592,3 +592,11 @@ test('does not take a compaction in a later backup for a raised revision', async
   const since = await member('m2', { ...later, raftIndex: 100n });
   expect(await verifyRestore(snapshot, [since])).toMatchObject({ revision: 105 });
 });
+
+test('a cluster that now has other values does not serve the backup completely', async () => {
+  const now = served().map((kv) => ({ ...kv, value: Buffer.from('bad') }));
+  const proof = await verifyRestore(snapshot, [await member('m1', { ids: [1n], now })]);
+  const lines = verifiedLines({ ...proof, missingAccess: [] }, 'backup.db');
+  expect(lines[0]).toContain('verified: the cluster serves the keys of backup.db');
+  expect(lines[2]).toContain(`WARNING: it now has other values for ${proof.keys - 1} of`);
+});
