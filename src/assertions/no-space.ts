@@ -61,10 +61,12 @@ function judge(run: RecordedRun, { again: boundMs }: z.output<typeof options>): 
     return { gaps: ['`beganMs` of `disarmed` lies in the future: take it from `nowMs()`'] };
   const acceptedMs = acceptedWithoutEnd(run, outages.at(-1));
   if (acceptedMs !== undefined) {
-    const before = (outage: Outage) =>
-      whileOut(run, { ...outage, disarmingMs: Math.min(outage.disarmingMs, acceptedMs) });
+    const judged = (outage: Outage) =>
+      outage.disarmedMs === Infinity
+        ? whileOut(run, { ...outage, disarmingMs: acceptedMs })
+        : judgeOutage(run, outage, boundMs);
     return {
-      violations: outages.flatMap((each) => before(each).violations),
+      violations: outages.flatMap((each) => judged(each).violations),
       gaps: [unrecordedEnd],
     };
   }

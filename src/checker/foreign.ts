@@ -29,11 +29,12 @@ export function judgeForeign(format: ForeignFormat, text: string, budget: Budget
   return { operations: result.operations, state: 'unknown', reason };
 }
 
-/** Whether the text ends with what may be the beginning of a longer value that was read. */
+/** Whether the text ends with what may be the beginning of a longer value that was read, or within a failure. */
 function mayEndInValue(
   text: string,
   operations: readonly SearchOperation<RegisterCall>[],
 ): boolean {
+  if (/\s:fail\s.*[^\]\n]$/.test(text)) return true;
   const end = /:ok\s+:read\s+(\S+)$/.exec(text)?.[1];
   const values = ['nil', ...operations.map(({ call }) => ('to' in call ? call.to : call.value))];
   return end !== undefined && values.some((value) => value !== end && value.startsWith(end));
@@ -118,7 +119,7 @@ function mapsIn(content: string): Map<string, string>[] {
 
 /** On the console, in `jepsen.log` or in `history.txt`. */
 const registerLine =
-  /(?:^|jepsen\.util(?: -|:)? )(\d+)\s+:(invoke|ok|fail|info)\s+:([\w-]+)\s+(.*)$/;
+  /(?:^|jepsen\.(?:util|print)(?: -|:)? )(\d+)\s+:(invoke|ok|fail|info)\s+:([\w-]+)\s+(.*)$/;
 
 /**
  * Jepsen's log of one register, with fields separated by tabs. A read that failed or was lost says nothing, and a write

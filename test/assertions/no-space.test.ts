@@ -63,6 +63,10 @@ describe('no-space', () => {
     });
     const undeleted = notOk('unknown', aDelete, { at: 2300 }, full);
     expect(judge([...asked, undeleted, again], [raised]).status).toBe('violated');
+    const late = [stillFull(8000), put('k', 10, { at: 9000 }), put('k', 11, { at: 15_000 })];
+    expect(judge([...asked, ...late], [...events, { ...raised, t: 12_000 }]).status).toBe(
+      'violated',
+    );
   });
 
   test('ignores other alarms', () => {

@@ -138,16 +138,19 @@ async function countSince(client: EtcdClient, summary: SnapshotSummary) {
   const [names, pairs] = [new FingerprintSet(), new FingerprintSet()];
   for await (const { key, value } of readKeys(client, { revision: 0 })) {
     names.add(fingerprint(Buffer.from(key)));
-    pairs.add(fingerprint(Buffer.concat([key, value])));
+    pairs.add(pairOf(key, value));
   }
   const counts = { goneKeys: 0, changedKeys: 0 };
   for await (const { key, value, lease } of storedKeys(summary)) {
     if (lease !== 0n) continue;
     if (!names.has(fingerprint(key))) counts.goneKeys += 1;
-    else if (!pairs.has(fingerprint(Buffer.concat([key, value])))) counts.changedKeys += 1;
+    else if (!pairs.has(pairOf(key, value))) counts.changedKeys += 1;
   }
   return counts;
 }
+
+const pairOf = (key: Uint8Array, value: Uint8Array) =>
+  fingerprint(Buffer.concat([Buffer.from(`${key.length} `), key, value]));
 
 function unhashed(error: unknown): undefined {
   if (error instanceof DrillError && error.code === exitCode.inconclusive) return undefined;

@@ -100,7 +100,7 @@ export async function rotate(
     );
     if (others[0])
       warn(
-        `Warning: kept ${amount(others.length, 'backup')} with this cluster's id but other data or addresses, such as ${others[0].path}. Check whether it is damaged, and give each cluster its own folder. If this cluster has lost its data or changed its addresses, remove its old backups by hand. After a restore, they may have writes that it lacks: \`drill recover --from\` shows them.`,
+        `Warning: kept ${amount(others.length, 'backup')} with this cluster's id but other data or addresses, such as ${others[0].path}. Check whether it is damaged, and give each cluster its own folder. After a restore, first look for writes that it undid: \`drill recover --prefix '' --from FILE\`. If this cluster has lost its data or changed its addresses, remove its old backups by hand.`,
       );
     const own = backups.filter((backup) => !others.includes(backup));
     const due = await replaced(own, taken, retention, nowMs, warn);

@@ -30,13 +30,12 @@ export function changeLines(
       : '';
   const first = log.beginOfLast() ?? log.newest('changed')[0]?.revision;
   const begin = log.beginOfAll() ?? 0;
-  const lastExpired = log.lastExpired() ?? 0;
   return [
     `${where}, between revision ${from} and ${to}${olderText}:`,
     ...shown.map((change) => `  ${changeText(change)}${timeText(change.revision, backups)}`),
     ...(log.expired() > 0
       ? [
-          `  expired or deleted: keys with a lease, ${amount(log.expired(), 'time')}, last at revision ${lastExpired}`,
+          `  expired or deleted: keys with a lease, ${amount(log.expired(), 'time')}, last at revision ${log.lastExpired()}`,
         ]
       : []),
     ...(more > 0 ? [`  and ${amount(more, 'more change')}`] : []),
@@ -53,7 +52,7 @@ export function changeLines(
           ...((log.firstDeleted() ?? begin) < begin ? [newestOnly(begin)] : []),
           ...(log.beginOfLast() === undefined && log.changes() > 1 ? [lastOnly] : []),
         ]),
-    ...(lastExpired > (first ?? 0) ? [leased(lastExpired)] : []),
+    ...(log.expired() > 0 ? [leased] : []),
   ];
 }
 
@@ -99,8 +98,8 @@ const split = (begin: number): string =>
 const newestOnly = (first: number): string =>
   `That leaves out the deletions before revision ${first}. To undo one of them, name the revision before it.`;
 
-const leased = (last: number): string =>
-  `If keys with a lease were deleted by mistake, name the revision before that (${last - 1} for the last time), and \`--without-lease\`. They then never expire, so leave locks out.`;
+const leased =
+  'If keys with a lease were deleted by mistake, name a `--revision` before that, and `--without-lease`. They then never expire, so choose a `--prefix` without locks.';
 
 const lastOnly =
   'That is before the last overwrite. To undo earlier ones too, name the revision before the first that was a mistake.';

@@ -170,8 +170,18 @@ test('says that a last line may be cut off', () => {
 test.for([
   'INFO [2024-01-06 15:07:52,664] jepsen worker 0 - jepsen.util ',
   '2025-01-06 15:07:52,664{GMT}\tINFO\t[jepsen worker 0] jepsen.util: ',
+  'INFO [2026-01-01 00:00:00,000] jepsen worker 0 - jepsen.print ',
   '',
 ])('reads lines that begin with %j', (prefix) => {
   const text = `${prefix}0\t:invoke\t:read\tnil\n${prefix}0\t:ok\t:read\t1\n`;
   expect(judgeForeign('jepsen-register', text, ampleBudget()).state).toBe('illegal');
+});
+
+test.for([
+  ['', 'unknown'],
+  ['[1 2]', 'illegal'],
+  ['nil\n', 'illegal'],
+] as const)('a log that ends with a wrong refusal of %j is %s', ([end, state]) => {
+  const written = ['0 :invoke :write 1', '0 :ok :write 1'];
+  expect(judge(...written, '0 :invoke :cas [1 2]', `0 :fail :cas ${end}`).state).toBe(state);
 });

@@ -50,9 +50,7 @@ test('does not say that nothing was deleted if keys with a lease were', () => {
     'Below /a/, between revision 1 and 9:',
     '  expired or deleted: keys with a lease, 1 time, last at revision 3',
     '  no other key was deleted or overwritten',
-    expect.stringMatching(
-      /^If keys with a lease .* \(2 for the last time\), and `--without-lease`/,
-    ),
+    expect.stringMatching(/^If keys with a lease .* and `--without-lease`/),
   ]);
 });
 
