@@ -93,7 +93,7 @@ export function stepsWithId(run: RecordedRun, id: string): Step[] {
   return own.length > 0
     ? own
     : steps
-        .slice(steps[0]?.name === 'Start the cluster' ? 1 : 0)
+        .slice(/^(?:Start|Attach to) the cluster$/.test(steps[0]?.name ?? '') ? 1 : 0)
         .filter(({ name }) => name.startsWith(id) && !aroundScenario.test(name));
 }
 

@@ -24,3 +24,9 @@ test.for([
 ] as const)('`%s` names the steps %j', ([id, names]) => {
   expect(stepsWithId(run, id).map(({ name }) => name)).toEqual(names);
 });
+
+test('attaching to a cluster is no step of the scenario', () => {
+  const titles = ['Attach to the cluster', 'Attach keys to leases'];
+  const events = titles.map((step, t) => ({ type: 'step.started', t, step }) as const);
+  expect(stepsWithId(runOf({ events }), 'Attach')).toMatchObject([{ name: titles[1] }]);
+});
