@@ -1,7 +1,7 @@
 import { children, type Node, nodes, parse } from './promql.ts';
 
 /** What the result of an expression can be. */
-const [empty, constant, varying] = [0, 1, 2];
+const [empty, zero, constant, varying] = [0, 1, 2, 3];
 
 /** A filter that every healthy member passes. */
 const isUp = /^(?:up|etcd_server_has_leader)\s*(?:\{.*\})?\s*(?:[=>]=\s*1|(?:>|!=)\s*0)$/;
@@ -16,12 +16,18 @@ export function observes(expr: string, mayHaveSeries: (selector: string) => bool
     );
   const resultOf = (node: Node): number => {
     if (node.name === 'VectorSelector') return mayHaveSeries(textOf(node)) ? varying : empty;
+    if (node.name === 'NumberDurationLiteral') return Number(textOf(node)) === 0 ? zero : constant;
     const parts = children(node).map(resultOf);
+    const [left = empty, right = empty] = [parts[0], parts.at(-1)];
     if (node.name === 'FunctionCall' && textOf(node).startsWith('absent'))
       return asksForSeries(node) ? varying : Math.max(constant, ...parts);
-    if (node.getChild('Or')) return Math.max(parts[0] ?? empty, parts.at(-1) ?? empty);
-    const needed = node.getChild('Unless') ? parts.slice(0, 1) : parts;
-    return needed.includes(empty) ? empty : Math.max(constant, ...parts);
+    if (node.getChild('Or')) return Math.max(left, right);
+    if (node.getChild('Unless') ? left === empty : parts.includes(empty)) return empty;
+    // A share of nothing is 0, whatever the total.
+    if (node.getChild('Div') && left === zero) return zero;
+    if (node.getChild('Mul') && Math.min(left, right) === zero) return zero;
+    const isCall = node.name === 'FunctionCall' && !textOf(node).startsWith('vector');
+    return Math.max(isCall || node.name === 'Count' ? constant : zero, ...parts);
   };
   // The parser reads `a or b offset 1m < c` as if the offset were around `a or b`.
   const undelayed = expr.replaceAll(/\boffset\s+-?\d\w*/gi, ({ length }) => ' '.repeat(length));

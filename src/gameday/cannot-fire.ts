@@ -65,7 +65,7 @@ const stemOf = (metric: string): string =>
 /** A counter of failures may never have existed, so only a name that is almost that of another metric counts. */
 function misspelt(metric: string, known: readonly string[]): string | undefined {
   // Names with digits are not of etcd itself, and often differ only in them.
-  if (!/^etcd_\D+$/.test(metric) || known.includes(metric)) return undefined;
+  if (!/^[etcd]{3,5}_\D+$/.test(metric) || known.includes(metric)) return undefined;
   const apart = (other: string): number => distance(stemOf(other), stemOf(metric));
   const [meant] = known.filter((each) => apart(each) <= 2).toSorted((a, b) => apart(a) - apart(b));
   return meant && `named ${metric} (it has ${meant})`;

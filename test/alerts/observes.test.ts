@@ -22,6 +22,16 @@ test.for([
   ['absent_over_time((up{job="a"} != 0)[5m:])', true],
   ['absent(etcd_server_has_leader >= 1)', true],
   ['absent(up == 0)', false],
+  ['(sum(none) or vector(0)) / count(some) < 0.1', false],
+  ['100 * (sum(none) or vector(0)) / count(some)', false],
+  ['(sum(none) or 0 * sum(some)) / count(some)', false],
+  ['sum(none) or sum(some) * 0', false],
+  ['sum(none) or sum(some) + some * 0', true],
+  ['sum(none) or sum(some) * 0.5', true],
+  ['none or time() / some', true],
+  ['count(none or vector(0)) / some', true],
+  ['(sum(some) or vector(0)) / count(some)', true],
+  ['(sum(none) or vector(1)) / count(some)', true],
   ['some == 0 or none offset 5m < none', true],
 ] as const)('%s observes something: %s', ([expr, does]) => {
   expect(observes(expr, (selector) => selector === 'some')).toBe(does);

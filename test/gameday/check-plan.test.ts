@@ -369,6 +369,7 @@ test.for([
 });
 
 test.for([
+  ['ectd_server_has_leader', 'etcd_server_has_leader'],
   ['etcd_server_has_leadr', 'etcd_server_has_leader'],
   ['etcd_server_proposals_failed', 'etcd_server_proposals_failed_total'],
   ['etcd_debugging_mvcc_put_total', 'etcd_mvcc_put_total'],
