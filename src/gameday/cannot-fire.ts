@@ -4,6 +4,7 @@ import { accepts } from '../alerts/matcher.ts';
 import { matchersOf, metricOf, selectorsOf } from '../alerts/promql.ts';
 import { observes } from '../alerts/observes.ts';
 import { get } from '../alerts/prometheus.ts';
+import { promSeconds } from '../alerts/read-rules.ts';
 import { durationMs, formatDuration } from '../lib/duration.ts';
 import { listed } from '../lib/listed.ts';
 import { isAlerts, namedBy, recordedBehind, rulesNamedIn } from './alert-rules.ts';
@@ -28,9 +29,10 @@ export async function whyBlind(condition: Condition): Promise<string | undefined
   );
   // A rule may set the label, and write series only during a fault.
   if (mayFire || (await recordedBehind(prometheus, exprs)).length > 0) return undefined;
+  const start = String(earliestRead(exprs));
   const [jobs, metrics = []] = await Promise.all([
-    valuesOf(prometheus, 'job'),
-    valuesOf(prometheus, '__name__', `?match[]=${encodeURIComponent('{__name__=~"etcd_.+"}')}`),
+    valuesOf(prometheus, 'job', { start }),
+    valuesOf(prometheus, '__name__', { start, 'match[]': '{__name__=~"etcd_.+"}' }),
   ]);
   const lackOf = (selector: string): string | undefined =>
     isAlerts(selector)
@@ -43,13 +45,23 @@ export async function whyBlind(condition: Condition): Promise<string | undefined
   const lacks = new Set(exprs.flatMap(selectorsOf).flatMap((each) => lackOf(each) ?? []));
   const mayHaveSeries = (each: string): boolean => !lackOf(each) && !isSilent(each);
   if (lacks.size === 0 || observes(askedOf(query ?? '', alert), mayHaveSeries)) return undefined;
-  return `Prometheus has no series ${listed([...lacks])}, so ${alert === undefined ? 'the query observes nothing' : `${alert} cannot fire until there are some`}`;
+  return `Prometheus has no recent series ${listed([...lacks])}, so ${alert === undefined ? 'the query observes nothing' : `${alert} cannot fire until there are some`}`;
 }
 
-/** These are of all time, so offsets and ranges do not matter. Not every server lists them. */
-const valuesOf = async (prometheus: string, label: string, filter = '') =>
+/** In seconds, with an hour to spare. A job that was renamed before still has its old series. */
+function earliestRead(exprs: readonly string[]): number {
+  if (exprs.some((expr) => expr.includes('@'))) return 0;
+  const spans = exprs.flatMap((expr) => expr.match(/(?<=(?:\[|\boffset\s)\s*)\d\w*/gi) ?? []);
+  const backS = spans.reduce((sum, span) => sum + promSeconds(span), 3600);
+  return Math.max(0, Math.floor(Date.now() / 1000 - backS)) || 0;
+}
+
+/** Not every server lists them. */
+const valuesOf = async (prometheus: string, label: string, filter: Record<string, string>) =>
   labelValues.safeParse(
-    await get(prometheus, `api/v1/label/${label}/values${filter}`).catch(() => undefined),
+    await get(prometheus, `api/v1/label/${label}/values?${new URLSearchParams(filter)}`).catch(
+      () => undefined,
+    ),
   ).data?.data;
 
 function unknownJob(selector: string, jobs: readonly string[] | undefined): string | undefined {

@@ -257,11 +257,14 @@ async function prometheusWith(
 ) {
   const groups = [{ rules: [{ name: 'Down', query: 'has_leader == 0', ...rule }] }];
   const server = createServer(({ url = '' }, response) => {
-    const asked = new URL(url, 'http://h').searchParams.get('query') ?? '';
+    const { searchParams } = new URL(url, 'http://h');
+    const asked = searchParams.get('query') ?? '';
     const hasValue = asked === 'time()' || asked.includes('timestamp(up)');
     const result = hasValue ? [{ value: [0, '1000'] }] : [];
+    const hoursBack = (Date.now() / 1000 - Number(searchParams.get('start'))) / 3600;
+    const values = jobs?.concat(hoursBack > 6 ? 'renamed' : []);
     response.end(
-      JSON.stringify({ data: url.includes('/values') ? jobs : { groups, result }, warnings }),
+      JSON.stringify({ data: url.includes('/values') ? values : { groups, result }, warnings }),
     );
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
@@ -276,6 +279,10 @@ test.for([
   ['a{job="old"} == 0 or a{job=~"et.*"} == 0', ['etcd'], false],
   ['a{job="old"} == 0 or b == 0', [], false],
   ['a{job="old"} == 0 and b == 0', [], true],
+  ['changes(a{job="renamed"}[1h]) > 0', ['etcd'], true],
+  ['changes(a{job="renamed"}[1d]) > 0', ['etcd'], false],
+  ['a{job="renamed"} offset 6h > 0', ['etcd'], false],
+  ['a{job="renamed"} @ 1000 > 0', ['etcd'], false],
   ['a{job=~"[[:alpha:]]+"} == 0', ['etcd'], false],
   ['ALERTS{job="storage"} or a{job="old"}', [], false],
   ['absent(up{job="etcd"}) and on () hour() > 8', [], false],
@@ -292,7 +299,9 @@ test.for([
 test.for([
   [
     'kube-etcd',
-    ['hypothesis,0: Prometheus has no series with job="kube-etcd", so the query observes nothing.'],
+    [
+      'hypothesis,0: Prometheus has no recent series with job="kube-etcd", so the query observes nothing.',
+    ],
   ],
   ['etcd', []],
 ] as const)('a day with a query of the job %s reports %j', async ([job, notices]) => {
@@ -350,7 +359,7 @@ test('rejects a hypothesis whose alert reads a job that does not exist', async (
   const members = found.map((each) => ({ ...each, runsAs: '', lacks: {} }));
   const hypothesis = [{ prometheus: server.prometheus, alert: 'Down' }];
   const points = await checkPlan({ ...planOf({ pause: 'Talk' }), hypothesis }, members, {}, 1000);
-  expect(points.at(-1)?.problem).toContain('no series with job="etdc", so Down cannot fire');
+  expect(points.at(-1)?.problem).toContain('no recent series with job="etdc", so Down cannot fire');
 });
 
 test.for([
@@ -391,6 +400,6 @@ test.for([
   const query = `count(${read}) or vector(0)`;
   expect(await whyBlind({ prometheus: server.prometheus, query })).toBe(
     meant &&
-      `Prometheus has no series named ${read} (it has ${meant}), so the query observes nothing`,
+      `Prometheus has no recent series named ${read} (it has ${meant}), so the query observes nothing`,
   );
 });
