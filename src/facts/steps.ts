@@ -82,19 +82,30 @@ export function wasStalled(run: RecordedRun, { startMs, endMs }: Step): boolean 
   return isExplained(run, { fromMs: startMs, toMs: endMs, forMs: (endMs - startMs) / 2 });
 }
 
-/** The steps that drill adds to those of every scenario. */
-const aroundScenario =
-  /^(?:Start (?:Prometheus|a cluster from each power cut)|Wait (?:for a steady state|until the alerts have cleared)|Evaluate the alert rules|Keep the load running until \d+ (?:power cuts|operations)|Check the final state)$/;
-
 /** The steps with this id, or else those of the scenario whose names begin with it, in the order they began. */
 export function stepsWithId(run: RecordedRun, id: string): Step[] {
   const steps = stepsOf(run);
   const own = steps.filter((step) => step.id === id);
-  return own.length > 0
-    ? own
-    : steps
-        .slice(/^(?:Start|Attach to) the cluster$/.test(steps[0]?.name ?? '') ? 1 : 0)
-        .filter(({ name }) => name.startsWith(id) && !aroundScenario.test(name));
+  return own.length > 0 ? own : ofScenario(steps).filter(({ name }) => name.startsWith(id));
+}
+
+/** Leaves out the steps that drill adds around a scenario, which may use the same titles. */
+function ofScenario(steps: readonly Step[]): Step[] {
+  const first = (title: RegExp) => steps.find(({ name }) => title.test(name));
+  const last = (title: RegExp) => steps.findLast(({ name }) => title.test(name));
+  const evaluation = first(/^Evaluate the alert rules$/);
+  const added = [
+    steps.slice(0, 1).find(({ name }) => /^(?:Start|Attach to) the cluster$/.test(name)),
+    first(/^Wait for a steady state$/),
+    evaluation,
+    evaluation && first(/^Start Prometheus$/),
+    evaluation && last(/^Wait until the alerts have cleared$/),
+    last(/^Keep the load running until \d+ power cuts$/),
+    last(/^Keep the load running until \d+ operations$/),
+    last(/^Check the final state$/),
+    last(/^Start a cluster from each power cut$/),
+  ];
+  return steps.filter((step) => !added.includes(step));
 }
 
 type Part = Pick<Step, 'startMs' | 'endMs' | 'outcome'>;

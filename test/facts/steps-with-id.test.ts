@@ -30,3 +30,16 @@ test('attaching to a cluster is no step of the scenario', () => {
   const events = titles.map((step, t) => ({ type: 'step.started', t, step }) as const);
   expect(stepsWithId(runOf({ events }), 'Attach')).toMatchObject([{ name: titles[1] }]);
 });
+
+test.for([
+  [[steadyStep, steadyStep, finalStep], 'Wait', [1]],
+  [[steadyStep, finalStep, finalStep], 'Check', [1]],
+  [[steadyStep, 'Start Prometheus'], 'Start', [1]],
+  [[steadyStep, 'Start Prometheus', 'Evaluate the alert rules'], 'Start', []],
+] as const)(
+  'of the steps %j, those of the scenario that begin with %s are %j',
+  ([all, id, own]) => {
+    const events = all.map((step, t) => ({ type: 'step.started', t, step }) as const);
+    expect(stepsWithId(runOf({ events }), id).map(({ startMs }) => startMs)).toEqual(own);
+  },
+);
