@@ -6,8 +6,14 @@ const [empty, zero, constant, varying] = [0, 1, 2, 3];
 /** A filter that every healthy member passes. */
 const isUp = /^(?:up|etcd_server_has_leader)\s*(?:\{.*\})?\s*(?:[=>]=\s*1|(?:>|!=)\s*0)$/;
 
-/** Whether any series can change the result of an expression, if only some of its selectors may have series. */
-export function observes(expr: string, mayHaveSeries: (selector: string) => boolean): boolean {
+const readsClock = /^(?:time|minute|hour|month|year|days?_\w+)\s*\(\s*\)$/;
+
+/** Whether any series can change the result of an expression, if only some of its selectors may have series. A rule may also fire by the clock. */
+export function observes(
+  expr: string,
+  mayHaveSeries: (selector: string) => boolean,
+  isRule = false,
+): boolean {
   const textOf = ({ from, to }: Node): string => expr.slice(from, to);
   // Unless it filters them, `absent` asks for missing series on purpose.
   const asksForSeries = (absent: Node): boolean =>
@@ -17,6 +23,7 @@ export function observes(expr: string, mayHaveSeries: (selector: string) => bool
   const resultOf = (node: Node): number => {
     if (node.name === 'VectorSelector') return mayHaveSeries(textOf(node)) ? varying : empty;
     if (node.name === 'NumberDurationLiteral') return Number(textOf(node)) === 0 ? zero : constant;
+    if (isRule && readsClock.test(textOf(node))) return varying;
     const parts = children(node).map(resultOf);
     const [left = empty, right = empty] = [parts[0], parts.at(-1)];
     if (node.name === 'FunctionCall' && textOf(node).startsWith('absent'))

@@ -12,7 +12,6 @@ import { askedOf } from './data-age.ts';
 import type { Condition, Stage } from './plan.ts';
 import { jobOf } from './scrape-times.ts';
 
-const readsClock = /\b(?:time|minute|hour|month|year|days?_\w+)\s*\(/;
 /** With `remote_read`, a warning says that values are left out. */
 const labelValues = z.object({ data: z.array(z.string()), warnings: z.tuple([]).optional() });
 
@@ -22,10 +21,8 @@ export async function whyBlind(condition: Condition): Promise<string | undefined
   if (prometheus === undefined) return undefined;
   const rules = await rulesNamedIn(condition);
   const exprs = [query ?? '', ...rules.map(({ expr = '' }) => expr)];
-  // Without series, only the clock changes a result.
   const mayFire = rules.some(
-    ({ active, isUnevaluated, expr = '' }) =>
-      active.length > 0 || isUnevaluated === true || readsClock.test(expr),
+    ({ active, isUnevaluated }) => active.length > 0 || isUnevaluated === true,
   );
   // A rule may set the label, and write series only during a fault.
   if (mayFire || (await recordedBehind(prometheus, exprs)).length > 0) return undefined;
@@ -40,7 +37,7 @@ export async function whyBlind(condition: Condition): Promise<string | undefined
       : (unknownJob(selector, jobs) ?? misspelt(metricOf(selector), metrics));
   const isSilent = (selector: string): boolean => {
     const own = namedBy(selector, rules);
-    return own.length > 0 && !own.some(({ expr }) => observes(expr, (each) => !lackOf(each)));
+    return own.length > 0 && !own.some(({ expr }) => observes(expr, (each) => !lackOf(each), true));
   };
   const lacks = new Set(exprs.flatMap(selectorsOf).flatMap((each) => lackOf(each) ?? []));
   const mayHaveSeries = (each: string): boolean => !lackOf(each) && !isSilent(each);

@@ -28,11 +28,18 @@ test.for([
   ['sum(none) or sum(some) * 0', false],
   ['sum(none) or sum(some) + some * 0', true],
   ['sum(none) or sum(some) * 0.5', true],
-  ['none or time() / some', true],
+  ['none or vector(time()) > 5', true],
+  ['hour() > 5 unless none', true],
+  ['time() - none < 60', false],
+  ['none and on () hour() > 5', false],
   ['count(none or vector(0)) / some', true],
   ['(sum(some) or vector(0)) / count(some)', true],
   ['(sum(none) or vector(1)) / count(some)', true],
   ['some == 0 or none offset 5m < none', true],
 ] as const)('%s observes something: %s', ([expr, does]) => {
-  expect(observes(expr, (selector) => selector === 'some')).toBe(does);
+  expect(observes(expr, (selector) => selector === 'some', true)).toBe(does);
+});
+
+test('a query observes nothing by reading the clock', () => {
+  expect(observes('time() - (max(none) or vector(time()))', () => false)).toBe(false);
 });
