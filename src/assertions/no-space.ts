@@ -49,6 +49,8 @@ interface Outage {
   /** From here on a member may have disarmed the alarm, before the drill knew it. */
   readonly disarmingMs: number;
   readonly disarmedMs: number;
+  /** It ends with an accepted put, because the scenario may have cleared the alarm without saying so. */
+  readonly lacksEnd?: true;
 }
 
 function judge(run: RecordedRun, { again: boundMs }: z.output<typeof options>): Findings {
@@ -59,12 +61,9 @@ function judge(run: RecordedRun, { again: boundMs }: z.output<typeof options>): 
       : { skipped: 'No member raised the alarm NOSPACE' };
   if (outages.some(({ disarmingMs, disarmedMs }) => disarmingMs > disarmedMs))
     return { gaps: ['`beganMs` of `disarmed` lies in the future: take it from `nowMs()`'] };
-  const acceptedMs = acceptedWithoutEnd(run, outages.at(-1));
-  if (acceptedMs !== undefined) {
+  if (outages.some(({ lacksEnd }) => lacksEnd)) {
     const judged = (outage: Outage) =>
-      outage.disarmedMs === Infinity
-        ? whileOut(run, { ...outage, disarmingMs: acceptedMs })
-        : judgeOutage(run, outage, boundMs);
+      outage.lacksEnd ? whileOut(run, outage) : judgeOutage(run, outage, boundMs);
     return {
       violations: outages.flatMap((each) => judged(each).violations),
       gaps: [unrecordedEnd],
@@ -81,12 +80,6 @@ function judge(run: RecordedRun, { again: boundMs }: z.output<typeof options>): 
     held: found.map(({ held }) => held).join('. '),
   };
 }
-
-/** When a put was accepted in a scenario that ran to its end, and may have cleared the alarm without saying so. */
-const acceptedWithoutEnd = (run: RecordedRun, outage: Outage | undefined): number | undefined =>
-  outage?.disarmedMs === Infinity && !brokenOffIn(run)
-    ? firstPutAfter(run, outage.raisedMs)
-    : undefined;
 
 /** One accepted put is no recovery if the database is full again. */
 function fullAgain(run: RecordedRun, disarmedMs = Infinity): string | undefined {
@@ -148,15 +141,20 @@ function judgeOutage(run: RecordedRun, outage: Outage, boundMs: number) {
 /** Each from the moment every member showed the alarm until it was disarmed. */
 function outagesOf(run: RecordedRun): Outage[] {
   const outages: Outage[] = [];
-  for (const raised of observed(run, 'alarm')) {
-    if (raised.alarm !== 'NOSPACE' || raised.t < (outages.at(-1)?.disarmedMs ?? 0)) continue;
-    const disarmed = observed(run, 'disarmed').find(({ t }) => t >= raised.t);
+  const alarms = observed(run, 'alarm').filter(({ alarm }) => alarm === 'NOSPACE');
+  for (const { t: raisedMs } of alarms) {
+    if (raisedMs < (outages.at(-1)?.disarmedMs ?? 0)) continue;
+    const disarmed = observed(run, 'disarmed').find(({ t }) => t >= raisedMs);
     const disarmedMs = disarmed?.t ?? Infinity;
-    outages.push({
-      raisedMs: raised.t,
-      disarmingMs: disarmed?.beganMs ?? disarmedMs,
-      disarmedMs,
-    });
+    const acceptedMs = firstPutAfter(run, raisedMs) ?? Infinity;
+    const lacksEnd =
+      alarms.some(({ t }) => acceptedMs < t && t < disarmedMs) ||
+      (!disarmed && acceptedMs < Infinity && !brokenOffIn(run));
+    outages.push(
+      lacksEnd
+        ? { raisedMs, disarmingMs: acceptedMs, disarmedMs: acceptedMs, lacksEnd }
+        : { raisedMs, disarmingMs: disarmed?.beganMs ?? disarmedMs, disarmedMs },
+    );
   }
   return outages;
 }

@@ -69,6 +69,15 @@ describe('no-space', () => {
     );
   });
 
+  test('nor if it left out the end of the first of two alarms', () => {
+    const second = [raised, { ...raised, t: 4000 }, disarmed];
+    expect(judge([...asked, put('k', 9, { at: 3000 }), again], second)).toMatchObject({
+      status: 'inconclusive',
+      summary: expect.stringContaining('did not record that it was cleared'),
+    });
+    expect(judge([...asked, put('k', 9, { at: 4500 }), again], second).status).toBe('violated');
+  });
+
   test('ignores other alarms', () => {
     const corrupt = { ...raised, data: { alarm: 'CORRUPT' } } as JournalEvent;
     expect(judge([again], [corrupt]).status).toBe('not-exercised');
