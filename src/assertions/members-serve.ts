@@ -32,9 +32,9 @@ export const membersServe = defineCheck(
 
 function judge(run: RecordedRun, { within: boundMs, during }: z.output<typeof options>): Findings {
   const steps = stepsWithId(run, during);
-  const asked = steps.map((step) => askedDuring(run, step, boundMs));
+  const asked = joined(steps).map((step) => askedDuring(run, step, boundMs));
   const tooLong = (judged: RecordedRun) =>
-    steps
+    joined(steps)
       .flatMap((step) => silencesIn(judged, step))
       .filter(({ forMs }) => forMs > boundMs)
       .map((silence) => ({ ...silence, limitMs: boundMs + defragmentedMs(run, silence) }))
@@ -169,4 +169,15 @@ function unprovenIn(run: RecordedRun, { name, startMs, endMs }: Step, boundMs: n
       ? `${member} served no request in the first ${formatDuration(forMs)} of "${name}" (limit ${formatDuration(boundMs)}), but its clients still waited for earlier ones`
       : [];
   });
+}
+
+/** Steps that overlap become one, so that no request counts twice. */
+function joined(steps: readonly Step[]): Step[] {
+  const spans: Step[] = [];
+  for (const step of steps) {
+    const last = spans.at(-1);
+    if (last === undefined || step.startMs >= last.endMs) spans.push(step);
+    else spans.splice(-1, 1, { ...last, endMs: Math.max(last.endMs, step.endMs) });
+  }
+  return spans;
 }

@@ -308,3 +308,13 @@ test('blames no stall if there was none', () => {
   expect(verdict.status).toBe('violated');
   expect(verdict).not.toHaveProperty('gaps');
 });
+
+test('counts the requests of nested steps once', () => {
+  const inner = { step: 'Use m1', id: 'use' };
+  const nested: JournalEvent[] = [
+    { type: 'step.started', t: 12_000, ...inner },
+    { type: 'step.ended', t: 16_000, ...inner, outcome: 'done' },
+  ];
+  const served = requests(() => false);
+  expect(judged(served, ...nested).summary).toBe(judged(served).summary);
+});
