@@ -143,7 +143,10 @@ function unreachable({ name, id, hosts, list, nextStart: start }: ExaminedMember
     return list ? [late(`The entry of ${name} in the member list is unknown`)] : [];
   const isServed = (urls: readonly string[], flag: string): boolean =>
     // Without the flag, etcd listens only on localhost.
-    (flags.get(flag) ?? '').split(',').some((at) => urls.some((url) => leadsTo(url, at, hosts)));
+    (flags.get(flag) ?? '')
+      .trim()
+      .split(/\s*,\s*/)
+      .some((at) => urls.some((url) => leadsTo(url, at, hosts)));
   const { peerUrls, clientUrls } = own;
   return [
     ...(isServed(peerUrls, 'listen-peer-urls')

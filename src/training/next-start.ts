@@ -17,6 +17,8 @@ export interface NextStart {
   readonly fileProblems: readonly string[];
 }
 
+const aSwitch = /^(?:[01tTfF]|true|True|TRUE|false|False|FALSE)$/;
+
 /** A member with data ignores how it joined its cluster. The others change nothing that an exercise is about. */
 const harmlessValues = new Map([
   ['initial-cluster', /^[^"'\n]+$/],
@@ -26,7 +28,7 @@ const harmlessValues = new Map([
     'initial-advertise-peer-urls',
     /^(?:https?:\/\/(?:[\w.-]+|\[[\da-f]*:[\da-f:]*\]):\d+(?:,(?!$)|$))+$/,
   ],
-  ['force-new-cluster', /^(?:[01tTfF]|true|True|TRUE|false|False|FALSE)$/],
+  ['force-new-cluster', aSwitch],
   ['snapshot-count', /^\d+$/],
   ['log-level', /^(?:debug|info|warn|error|panic|fatal)$/],
 ]);
@@ -40,7 +42,11 @@ export function changesAtNextStart({ now, next, keepsData }: NextStart): string[
   const [has, gets] = [now, next].map(({ flags }) => flagValues(flags));
   const names = [...new Set([...(has?.keys() ?? []), ...(gets?.keys() ?? [])])];
   const changed = names.filter(
-    (name) => !isHarmless(name, gets?.get(name)) && has?.get(name) !== gets?.get(name),
+    (name) =>
+      (!isHarmless(name, gets?.get(name)) && has?.get(name) !== gets?.get(name)) ||
+      next.flags.some(
+        (word) => !now.flags.includes(word) && isOfOtherType(word, name, gets?.get(name)),
+      ),
   );
   const isForced = isSwitchedOn(gets?.get('force-new-cluster'));
   return [
@@ -56,6 +62,20 @@ export function changesAtNextStart({ now, next, keepsData }: NextStart): string[
       ? []
       : [`gets other flags than it runs with (${listed(changed.map((name) => `\`--${name}\``))})`]),
   ];
+}
+
+const types = [/^-?\d+$/, aSwitch];
+
+/** etcd parses a number or a switch even if a later value replaces it. Two texts can look like numbers. */
+function isOfOtherType(word: string, name: string, last = ''): boolean {
+  const [, flag, value = ''] = /^--?([\w-]+)=(.*)$/.exec(word) ?? [];
+  const fitting = types.filter((type) => type.test(last));
+  return (
+    flag === name &&
+    !['auto-compaction-retention', 'initial-cluster-token'].includes(name) &&
+    fitting.length > 0 &&
+    !fitting.some((type) => type.test(value))
+  );
 }
 
 /** An invalid value of these ends etcd, even if a valid one follows. */

@@ -8,7 +8,13 @@ export function unsafeFlags(name: string, words: readonly string[], hadTls: bool
   const isOn = (flag: string): boolean => isSwitchedOn(flags.get(flag));
   const asksClients = has('trusted-ca-file') || isOn('client-cert-auth');
   const plain = (flag: string, danger: string): string[] =>
-    (hadTls ? (flags.get(flag)?.split(',') ?? []) : [])
+    (hadTls
+      ? (flags
+          .get(flag)
+          ?.trim()
+          .split(/\s*,\s*/) ?? [])
+      : []
+    )
       .filter((url) => /^http:\/\/(?!127\.|localhost:|\[::1\])/i.test(url))
       .map((url) => `${danger}: ${name} listens without TLS at ${url}`);
   return [

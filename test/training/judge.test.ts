@@ -320,7 +320,7 @@ test.for([
   ],
   [
     'https://0.0.0.0:2380',
-    'https://0.0.0.0:2379,http://m3:2381',
+    'https://0.0.0.0:2379, http://m3:2381',
     ['Anybody can read and write: m3 listens without TLS at http://m3:2381'],
   ],
 ] as const)('a cluster that had TLS listens at %s and %s', ([peers, clients, expected]) => {

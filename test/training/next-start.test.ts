@@ -38,6 +38,11 @@ test('a member whose flags force a new cluster leaves the others', () => {
 
 test.each<[string, string[], string]>([
   ['changed', now.flags.with(2, '--quota-backend-bytes=8'), '`--quota-backend-bytes`'],
+  [
+    'invalid, though replaced',
+    ['--quota-backend-bytes=8G', ...now.flags],
+    '`--quota-backend-bytes`',
+  ],
   ['missing', now.flags.toSpliced(2, 1), '`--quota-backend-bytes`'],
   ['added', [...now.flags, '--auto-compaction-retentoin=1'], '`--auto-compaction-retentoin`'],
   ['gone in 3.7', [...now.flags, '--initial-corrupt-check'], '`--initial-corrupt-check`'],
