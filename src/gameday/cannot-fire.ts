@@ -5,6 +5,7 @@ import { matchersOf, metricOf, selectorsOf } from '../alerts/promql.ts';
 import { observes } from '../alerts/observes.ts';
 import { get } from '../alerts/prometheus.ts';
 import { promSeconds } from '../alerts/read-rules.ts';
+import { rulesBehind } from '../alerts/recording-rule.ts';
 import { durationMs, formatDuration } from '../lib/duration.ts';
 import { listed } from '../lib/listed.ts';
 import { isAlerts, namedBy, recordedBehind, rulesNamedIn } from './alert-rules.ts';
@@ -24,15 +25,16 @@ export async function whyBlind(condition: Condition): Promise<string | undefined
   const mayFire = rules.some(
     ({ active, isUnevaluated }) => active.length > 0 || isUnevaluated === true,
   );
-  // A rule may set the label, and write series only during a fault.
-  if (mayFire || (await recordedBehind(prometheus, exprs)).length > 0) return undefined;
+  if (mayFire) return undefined;
+  const recorded = await recordedBehind(prometheus, exprs);
   const start = String(earliestRead(exprs));
   const [jobs, metrics = []] = await Promise.all([
     valuesOf(prometheus, 'job', { start }),
     valuesOf(prometheus, '__name__', { start, 'match[]': '{__name__=~"etcd_.+"}' }),
   ]);
+  // A rule may set the label, and write series only during a fault.
   const lackOf = (selector: string): string | undefined =>
-    isAlerts(selector)
+    isAlerts(selector) || rulesBehind(selector, recorded).length > 0
       ? undefined
       : (unknownJob(selector, jobs) ?? misspelt(metricOf(selector), metrics));
   const isSilent = (selector: string): boolean => {

@@ -255,7 +255,8 @@ async function prometheusWith(
   jobs?: readonly string[],
   warnings?: readonly string[],
 ) {
-  const groups = [{ rules: [{ name: 'Down', query: 'has_leader == 0', ...rule }] }];
+  const limit = { type: 'recording', name: 'limit', query: 'vector(0)', labels: { job: 'own' } };
+  const groups = [{ rules: [{ name: 'Down', query: 'has_leader == 0', ...rule }, limit] }];
   const server = createServer(({ url = '' }, response) => {
     const { searchParams } = new URL(url, 'http://h');
     const asked = searchParams.get('query') ?? '';
@@ -282,6 +283,8 @@ test.for([
   ['changes(a{job="renamed"}[1h]) > 0', ['etcd'], true],
   ['changes(a{job="renamed"}[1d]) > 0', ['etcd'], false],
   ['a{job="renamed"} offset 6h > 0', ['etcd'], false],
+  ['a{job="old"} > on () limit', ['etcd'], true],
+  ['a > on () limit{job="own"}', ['etcd'], false],
   ['a{job="renamed"} @ 1000 > 0', ['etcd'], false],
   ['a{job=~"[[:alpha:]]+"} == 0', ['etcd'], false],
   ['ALERTS{job="storage"} or a{job="old"}', [], false],
