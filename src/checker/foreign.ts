@@ -1,3 +1,4 @@
+import { stripVTControlCharacters } from 'node:util';
 import { DrillError } from '../lib/errors.ts';
 import type { Budget } from './budget.ts';
 import { explainSearch, judgeSearch, type ObjectKind } from './search/judge-search.ts';
@@ -17,7 +18,8 @@ type ForeignResult = { readonly operations: number } & (
 );
 
 /** Judges the text of a history without revisions. */
-export function judgeForeign(format: ForeignFormat, text: string, budget: Budget): ForeignResult {
+export function judgeForeign(format: ForeignFormat, log: string, budget: Budget): ForeignResult {
+  const text = stripVTControlCharacters(log);
   if (format === 'jepsen-kv') return search(parseJepsenKv(text), keyValue, budget);
   const operations = parseJepsenRegister(text);
   const result = search(operations, register, budget);
@@ -119,7 +121,7 @@ function mapsIn(content: string): Map<string, string>[] {
 
 /** On the console, in `jepsen.log` or in `history.txt`. */
 const registerLine =
-  /(?:^|jepsen\.(?:util|print)(?: -|:)? )(\d+)\s+:(invoke|ok|fail|info)\s+:([\w-]+)\s+(.*)$/;
+  /(?:^\s*|jepsen\.(?:util|print)(?: -|:)? )(\d+)\s+:(invoke|ok|fail|info)\s+:([\w-]+)\s+(.*)$/;
 
 /**
  * Jepsen's log of one register, with fields separated by tabs. A read that failed or was lost says nothing, and a write

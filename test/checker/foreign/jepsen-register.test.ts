@@ -172,6 +172,8 @@ test.for([
   '2025-01-06 15:07:52,664{GMT}\tINFO\t[jepsen worker 0] jepsen.util: ',
   'INFO [2026-01-01 00:00:00,000] jepsen worker 0 - jepsen.print ',
   '',
+  '  ',
+  '\u001B[32mINFO jepsen.print\u001B[0m ',
 ])('reads lines that begin with %j', (prefix) => {
   const text = `${prefix}0\t:invoke\t:read\tnil\n${prefix}0\t:ok\t:read\t1\n`;
   expect(judgeForeign('jepsen-register', text, ampleBudget()).state).toBe('illegal');
