@@ -102,7 +102,7 @@ export function namesIn(invocation: EtcdInvocation): string[] {
 
 /** Where etcd listens for clients. Empty if that is not set. */
 export function clientListenersOf(invocation: EtcdInvocation): Listener[] {
-  const urls = settingOf(invocation, 'listen-client-urls')?.match(/[^\s,]+/g) ?? [];
+  const urls = settingOf(invocation, 'listen-client-urls')?.split(',') ?? [];
   return urls.flatMap((url) => {
     if (!/^https?:.*:\d+\/?$/.test(url)) return [];
     const { address } = endpointOf(url.replace('//localhost:', '//127.0.0.1:'), 'http');

@@ -70,7 +70,7 @@ export function reach(
   { location }: Engine,
   invocation: EtcdInvocation = invocationOf(info),
 ): EtcdContainer {
-  const urls = settingOf(invocation, 'listen-client-urls')?.match(/[^\s,]+/g) ?? [];
+  const urls = settingOf(invocation, 'listen-client-urls')?.split(',') ?? [];
   const listening = urls
     .filter((url) => !url.startsWith('unix'))
     .map((url) => endpointOf(url, 'http'));

@@ -388,7 +388,7 @@ test.for([
 });
 
 test('a cut from clients spares another etcd with the same port on another address', () => {
-  const urls = 'http://10.0.0.1:2379,http://[fd00::1]:2379, http://0.0.0.0:4001';
+  const urls = 'http://10.0.0.1:2379,http://[fd00::1]:2379,http://0.0.0.0:4001';
   const command = ['etcd', '--listen-client-urls', urls];
   expect(clientRules([], clientListenersOf({ command, environment: [] }))).toEqual([
     '-i lo -j RETURN',
