@@ -82,30 +82,33 @@ export function wasStalled(run: RecordedRun, { startMs, endMs }: Step): boolean 
   return isExplained(run, { fromMs: startMs, toMs: endMs, forMs: (endMs - startMs) / 2 });
 }
 
-/** The steps with this id, or else those of the scenario whose names begin with it, in the order they began. */
+/** The steps of the scenario with this id, or else those whose names begin with it, in the order they began. */
 export function stepsWithId(run: RecordedRun, id: string): Step[] {
-  const steps = stepsOf(run);
+  const steps = ofScenario(stepsOf(run));
   const own = steps.filter((step) => step.id === id);
-  return own.length > 0 ? own : ofScenario(steps).filter(({ name }) => name.startsWith(id));
+  return own.length > 0 ? own : steps.filter(({ name }) => name.startsWith(id));
 }
 
 /** Leaves out the steps that drill adds around a scenario, which may use the same titles. */
-function ofScenario(steps: readonly Step[]): Step[] {
-  const first = (title: RegExp) => steps.find(({ name }) => title.test(name));
+function ofScenario(all: readonly Step[]): Step[] {
+  const steps = all.slice(all.findIndex(({ name }) => name === 'Wait for a steady state') + 1);
+  const [first, second] = steps;
+  const hasAlerts =
+    first?.name === 'Start Prometheus' &&
+    (first.outcome !== 'done' || second?.name === 'Evaluate the alert rules');
   const last = (title: RegExp) => steps.findLast(({ name }) => title.test(name));
-  const evaluation = first(/^Evaluate the alert rules$/);
   const added = [
-    steps.slice(0, 1).find(({ name }) => /^(?:Start|Attach to) the cluster$/.test(name)),
-    first(/^Wait for a steady state$/),
-    evaluation,
-    evaluation && first(/^Start Prometheus$/),
-    evaluation && last(/^Wait until the alerts have cleared$/),
+    ...(hasAlerts ? [first, last(/^Wait until the alerts have cleared$/)] : []),
+    hasAlerts && second?.name === 'Evaluate the alert rules' && second,
     last(/^Keep the load running until \d+ power cuts$/),
     last(/^Keep the load running until \d+ operations$/),
     last(/^Check the final state$/),
     last(/^Start a cluster from each power cut$/),
   ];
-  return steps.filter((step) => !added.includes(step));
+  // Without a steady state, the scenario has not begun.
+  const hasBegun =
+    steps.length < all.length || !/^(?:Start|Attach to) the cluster$/.test(first?.name ?? '');
+  return hasBegun ? steps.filter((step) => !added.includes(step)) : [];
 }
 
 type Part = Pick<Step, 'startMs' | 'endMs' | 'outcome'>;

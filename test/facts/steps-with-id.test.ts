@@ -26,15 +26,18 @@ test.for([
 });
 
 test('attaching to a cluster is no step of the scenario', () => {
-  const titles = ['Attach to the cluster', 'Attach keys to leases'];
+  const titles = ['Attach to the cluster', steadyStep, 'Attach keys to leases'];
   const events = titles.map((step, t) => ({ type: 'step.started', t, step }) as const);
-  expect(stepsWithId(runOf({ events }), 'Attach')).toMatchObject([{ name: titles[1] }]);
+  expect(stepsWithId(runOf({ events }), 'Attach')).toMatchObject([{ name: titles[2] }]);
 });
 
 test.for([
   [[steadyStep, steadyStep, finalStep], 'Wait', [1]],
   [[steadyStep, finalStep, finalStep], 'Check', [1]],
-  [[steadyStep, 'Start Prometheus'], 'Start', [1]],
+  [[steadyStep, 'Rest', 'Start Prometheus'], 'Start', [2]],
+  [[steadyStep, 'Start Prometheus'], 'Start', []],
+  [['Start the cluster'], 'Start', []],
+  [['Start the cluster', 'Start an API server', steadyStep, 'Start m1'], 'Start', [3]],
   [[steadyStep, 'Start Prometheus', 'Evaluate the alert rules'], 'Start', []],
 ] as const)(
   'of the steps %j, those of the scenario that begin with %s are %j',
@@ -43,3 +46,15 @@ test.for([
     expect(stepsWithId(runOf({ events }), id).map(({ startMs }) => startMs)).toEqual(own);
   },
 );
+
+test('the wait for alerts does not hide a step that begins like its id', () => {
+  const own = [
+    { step: steadyStep },
+    { step: 'Start Prometheus' },
+    { step: 'Evaluate the alert rules' },
+    { step: 'clear the cache' },
+    { step: 'Wait until the alerts have cleared', id: 'clear' },
+  ];
+  const events = own.map((step, t) => ({ type: 'step.started', t, ...step }) as const);
+  expect(stepsWithId(runOf({ events }), 'clear')).toMatchObject([{ name: 'clear the cache' }]);
+});
