@@ -39,7 +39,7 @@ const unrecorded =
   "The database was full, but the scenario did not record the alarm. Call `observe('alarm', { alarm: 'NOSPACE' })` once every member shows it, and `observe('disarmed', { beganMs })` once it is cleared, with what `nowMs()` returned before";
 
 const unrecordedEnd =
-  "Puts were accepted after the alarm, but the scenario did not record that it was cleared. Call `observe('disarmed', { beganMs })` then, with what `nowMs()` returned before";
+  "Puts were accepted after the alarm, but the scenario did not record that it was cleared. Call `observe('disarmed', { beganMs })` then, with what `nowMs()` returned before. If it was not cleared, etcd had to refuse them";
 
 const kinds = ['put', 'read', 'delete'] as const;
 type Kind = (typeof kinds)[number];
@@ -148,7 +148,7 @@ function outagesOf(run: RecordedRun): Outage[] {
     const disarmedMs = disarmed?.t ?? Infinity;
     const acceptedMs = firstPutAfter(run, raisedMs) ?? Infinity;
     const lacksEnd =
-      alarms.some(({ t }) => acceptedMs < t && t < disarmedMs) ||
+      alarms.some(({ t }) => acceptedMs < t && t < (disarmed?.beganMs ?? disarmedMs)) ||
       (!disarmed && acceptedMs < Infinity && !brokenOffIn(run));
     outages.push(
       lacksEnd

@@ -76,6 +76,8 @@ describe('no-space', () => {
       summary: expect.stringContaining('did not record that it was cleared'),
     });
     expect(judge([...asked, put('k', 9, { at: 4500 }), again], second).status).toBe('violated');
+    const slow = second.with(2, { ...disarmed, data: { beganMs: 2900 } });
+    expect(judge([...asked, put('k', 9, { at: 3000 }), again], slow).status).toBe('held');
   });
 
   test('ignores other alarms', () => {
