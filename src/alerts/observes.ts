@@ -6,6 +6,9 @@ const [empty, zero, constant, varying] = [0, 1, 2, 3];
 /** A filter that every healthy member passes. */
 const isUp = /^(?:up|etcd_server_has_leader)\s*(?:\{.*\})?\s*(?:[=>]=\s*1|(?:>|!=)\s*0)$/;
 
+/** These give another number for 0. */
+const makesOfZero = ['Count', 'CountValues', 'Group', 'BoolModifier', 'Pow'];
+
 const readsClock = /^(?:time|minute|hour|month|year|days?_\w+)\s*\(\s*\)$/;
 
 /** Whether any series can change the result of an expression, if only some of its selectors may have series. A rule may also fire by the clock. */
@@ -34,7 +37,7 @@ export function observes(
     if (node.getChild('Div') && left === zero) return zero;
     if (node.getChild('Mul') && Math.min(left, right) === zero) return zero;
     const isCall = node.name === 'FunctionCall' && !textOf(node).startsWith('vector');
-    return Math.max(isCall || node.name === 'Count' ? constant : zero, ...parts);
+    return Math.max(isCall || makesOfZero.includes(node.name) ? constant : zero, ...parts);
   };
   // The parser reads `a or b offset 1m < c` as if the offset were around `a or b`.
   const undelayed = expr.replaceAll(/\boffset\s+-?\d\w*/gi, ({ length }) => ' '.repeat(length));

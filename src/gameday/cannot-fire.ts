@@ -30,7 +30,8 @@ export async function whyBlind(condition: Condition): Promise<string | undefined
   const start = String(earliestRead(exprs));
   const [jobs, metrics = []] = await Promise.all([
     valuesOf(prometheus, 'job', { start }),
-    valuesOf(prometheus, '__name__', { start, 'match[]': '{__name__=~"etcd_.+"}' }),
+    // Of all time, because a counter of failures appears only after one.
+    valuesOf(prometheus, '__name__', { 'match[]': '{__name__=~"etcd_.+"}' }),
   ]);
   // A rule may set the label, and write series only during a fault.
   const lackOf = (selector: string): string | undefined =>
@@ -58,9 +59,10 @@ function earliestRead(exprs: readonly string[]): number {
 /** Not every server lists them. */
 const valuesOf = async (prometheus: string, label: string, filter: Record<string, string>) =>
   labelValues.safeParse(
-    await get(prometheus, `api/v1/label/${label}/values?${new URLSearchParams(filter)}`).catch(
-      () => undefined,
-    ),
+    await get(
+      prometheus,
+      `api/v1/label/${label}/values?${String(new URLSearchParams(filter))}`,
+    ).catch(() => undefined),
   ).data?.data;
 
 function unknownJob(selector: string, jobs: readonly string[] | undefined): string | undefined {

@@ -163,7 +163,7 @@ function checkConditions(
           ? await early()
           : state === 'broken'
             ? unmet
-            : `There is no data: ${value}. Correct the address, the query or the name.`,
+            : `There is no data: ${value}. Correct the address, the query or the name, or start what writes the series.`,
     };
   };
   return Promise.all([
