@@ -9,6 +9,9 @@ const isUp = /^(?:up|etcd_server_has_leader)\s*(?:\{.*\})?\s*(?:[=>]=\s*1|(?:>|!
 /** These give another number for 0. */
 const makesOfZero = ['Count', 'CountValues', 'Group', 'BoolModifier', 'Pow'];
 
+/** These comparisons give 0 for 0. */
+const keepsZero = /^\s*(?:>\s*bool\s+[\d.]+|!=\s*bool\s+0)$/i;
+
 const readsClock = /^(?:time|minute|hour|month|year|days?_\w+)\s*\(\s*\)$/;
 
 /** Whether any series can change the result of an expression, if only some of its selectors may have series. A rule may also fire by the clock. */
@@ -36,6 +39,7 @@ export function observes(
     // A share of nothing is 0, whatever the total.
     if (node.getChild('Div') && left === zero) return zero;
     if (node.getChild('Mul') && Math.min(left, right) === zero) return zero;
+    if (left === zero && keepsZero.test(expr.slice(node.firstChild?.to, node.to))) return zero;
     const isCall = node.name === 'FunctionCall' && !textOf(node).startsWith('vector');
     return Math.max(isCall || makesOfZero.includes(node.name) ? constant : zero, ...parts);
   };

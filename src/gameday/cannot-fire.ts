@@ -28,10 +28,9 @@ export async function whyBlind(condition: Condition): Promise<string | undefined
   if (mayFire) return undefined;
   const recorded = await recordedBehind(prometheus, exprs);
   const start = String(earliestRead(exprs));
-  const [jobs, metrics = []] = await Promise.all([
+  const [jobs, metrics] = await Promise.all([
     valuesOf(prometheus, 'job', { start }),
-    // Of all time, because a counter of failures appears only after one.
-    valuesOf(prometheus, '__name__', { 'match[]': '{__name__=~"etcd_.+"}' }),
+    metricsOf(prometheus, start),
   ]);
   // A rule may set the label, and write series only during a fault.
   const lackOf = (selector: string): string | undefined =>
@@ -75,11 +74,23 @@ function unknownJob(selector: string, jobs: readonly string[] | undefined): stri
 const stemOf = (metric: string): string =>
   metric.replaceAll(/(?<=^etcd)_debugging|_(?:total|bucket)$/g, '');
 
+/** Of all time, because a counter of failures appears only after one. Without the old names of those that an upgrade renamed. */
+async function metricsOf(prometheus: string, start: string): Promise<string[]> {
+  const ofEtcd = { 'match[]': '{__name__=~"etcd_.+"}' };
+  const [ever = [], recent = []] = await Promise.all([
+    valuesOf(prometheus, '__name__', ofEtcd),
+    valuesOf(prometheus, '__name__', { ...ofEtcd, start }),
+  ]);
+  const stems = new Set(recent.map(stemOf));
+  return [...recent, ...ever.filter((metric) => !stems.has(stemOf(metric)))];
+}
+
 /** A counter of failures may never have existed, so only a name that is almost that of another metric counts. */
 function misspelt(metric: string, known: readonly string[]): string | undefined {
   // Names with digits are not of etcd itself, and often differ only in them.
   if (!/^[etcd]{3,5}_\D+$/.test(metric) || known.includes(metric)) return undefined;
-  const apart = (other: string): number => distance(stemOf(other), stemOf(metric));
+  const apart = (other: string): number =>
+    Math.min(distance(other, metric), distance(stemOf(other), stemOf(metric)));
   const [meant] = known.filter((each) => apart(each) <= 2).toSorted((a, b) => apart(a) - apart(b));
   return meant && `named ${metric} (it has ${meant})`;
 }

@@ -263,7 +263,8 @@ async function prometheusWith(
     const hasValue = asked === 'time()' || asked.includes('timestamp(up)');
     const result = hasValue ? [{ value: [0, '1000'] }] : [];
     const hoursBack = (Date.now() / 1000 - Number(searchParams.get('start'))) / 3600;
-    const values = jobs?.concat(hoursBack > 6 ? 'renamed' : []);
+    const old = ['renamed', 'etcd_debugging_mvcc_put_total', 'etcd_server_was_leader'];
+    const values = jobs?.concat(hoursBack > 6 ? old : []);
     response.end(
       JSON.stringify({ data: url.includes('/values') ? values : { groups, result }, warnings }),
     );
@@ -384,8 +385,10 @@ test.for([
   ['ectd_server_has_leader', 'etcd_server_has_leader'],
   ['etcd_server_has_leadr', 'etcd_server_has_leader'],
   ['etcd_server_proposals_failed', 'etcd_server_proposals_failed_total'],
+  ['etcd_server_proposals_failed_totl', 'etcd_server_proposals_failed_total'],
   ['etcd_debugging_mvcc_put_total', 'etcd_mvcc_put_total'],
   ['etcd_server_has_leader', undefined],
+  ['etcd_server_was_leader', undefined],
   ['etcd_network_peer_sent_failures_total', undefined],
   ['etcd_server_is_learnr', 'etcd_server_is_learner'],
   ['etcd_gateway_5xx_total', undefined],
