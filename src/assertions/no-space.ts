@@ -147,17 +147,25 @@ function outagesOf(run: RecordedRun): Outage[] {
     const disarmed = observed(run, 'disarmed').find(({ t }) => t >= raisedMs);
     const disarmedMs = disarmed?.t ?? Infinity;
     const acceptedMs = firstPutAfter(run, raisedMs) ?? Infinity;
-    const lacksEnd =
-      alarms.some(({ t }) => acceptedMs < t && t < (disarmed?.beganMs ?? disarmedMs)) ||
-      (!disarmed && acceptedMs < Infinity && !brokenOffIn(run));
+    const disarmingMs = disarmed?.beganMs ?? disarmedMs;
+    // An alarm may be recorded while it is being cleared. Then it is no second one.
+    const isRaisedAgain =
+      alarms.some(({ t }) => acceptedMs < t && t < disarmedMs) &&
+      (acceptedMs < disarmingMs || wasFull(run, acceptedMs, disarmedMs));
+    const lacksEnd = isRaisedAgain || (!disarmed && acceptedMs < Infinity && !brokenOffIn(run));
     outages.push(
       lacksEnd
         ? { raisedMs, disarmingMs: acceptedMs, disarmedMs: acceptedMs, lacksEnd }
-        : { raisedMs, disarmingMs: disarmed?.beganMs ?? disarmedMs, disarmedMs },
+        : { raisedMs, disarmingMs, disarmedMs },
     );
   }
   return outages;
 }
+
+const wasFull = (run: RecordedRun, fromMs: number, toMs: number): boolean =>
+  Iterator.from(run.history.operations()).some(
+    (each) => fromMs < each.invokedMs && each.invokedMs < toMs && isOutOfSpace(each),
+  );
 
 type Counts = Readonly<Record<`${Kind}s`, number>>;
 

@@ -78,6 +78,10 @@ describe('no-space', () => {
     expect(judge([...asked, put('k', 9, { at: 4500 }), again], second).status).toBe('violated');
     const slow = second.with(2, { ...disarmed, data: { beganMs: 2900 } });
     expect(judge([...asked, put('k', 9, { at: 3000 }), again], slow).status).toBe('held');
+    const twice = [...asked, put('k', 9, { at: 3000 }), stillFull(4200), again];
+    expect(judge(twice, slow).summary).toContain('did not record that it was cleared');
+    const later = second.with(2, { ...disarmed, data: { beganMs: 3500 } });
+    expect(judge([...asked, put('k', 9, { at: 3000 }), again], later).status).toBe('inconclusive');
   });
 
   test('ignores other alarms', () => {
