@@ -72,7 +72,7 @@ export function reach(
 ): EtcdContainer {
   const urls = settingOf(invocation, 'listen-client-urls')?.split(',') ?? [];
   const listening = urls
-    .filter((url) => !url.startsWith('unix'))
+    .filter((url) => url !== '' && !url.startsWith('unix'))
     .map((url) => endpointOf(url, 'http'));
   const { scheme, address } = listening.find((each) => !isLoopback(each.address)) ??
     listening[0] ?? { scheme: 'http', address: '0.0.0.0:2379' };

@@ -19,6 +19,7 @@ const inNetwork = (mode: string, urls: string): Docker.ContainerInspectInfo =>
 test.for([
   ['staging', 'http://127.0.0.1:2381,http://0.0.0.0:2379', 'local', '172.18.0.2:2379'],
   ['staging', 'unix:///run/etcd.sock,http://0.0.0.0:2379', 'local', '172.18.0.2:2379'],
+  ['host', '', 'local', '127.0.0.1:2379'],
   ['host', 'http://[::1]:2379', 'local', '[::1]:2379'],
   ['host', 'http://127.0.0.2:2379', 'local', '127.0.0.2:2379'],
   ['host', 'http://0.0.0.0:2379', 'local', '127.0.0.1:2379'],
