@@ -272,7 +272,7 @@ const portsOf = ({ invocation }: HostEtcd): string[] => {
 };
 
 const urlsIn = (invocation: EtcdInvocation, ...settings: readonly string[]): string[] =>
-  settings.flatMap((name) => settingOf(invocation, name)?.split(',') ?? []);
+  settings.flatMap((name) => settingOf(invocation, name)?.match(/[^,]+/g) ?? []);
 
 /** Files of the host that clients can use, if it demands certificates. */
 export function clientFilesOf({ invocation, cwd = '/' }: HostEtcd) {
