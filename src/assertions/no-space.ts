@@ -169,7 +169,7 @@ const wasFull = (run: RecordedRun, fromMs: number, toMs: number): boolean =>
 
 type Counts = Readonly<Record<`${Kind}s`, number>>;
 
-function whileOut(run: RecordedRun, { raisedMs, disarmingMs }: Outage) {
+function whileOut(run: RecordedRun, { raisedMs, disarmingMs, disarmedMs }: Outage) {
   const asked: Record<Kind, Set<string>> = { put: new Set(), read: new Set(), delete: new Set() };
   const counts = { puts: 0, reads: 0, deletes: 0 };
   const violations: Violation[] = [];
@@ -177,9 +177,11 @@ function whileOut(run: RecordedRun, { raisedMs, disarmingMs }: Outage) {
   for (const operation of run.history.operations()) {
     position += 1;
     const { invokedMs, returnedMs, member } = operation;
-    if (invokedMs < raisedMs || returnedMs >= disarmingMs) continue;
+    if (invokedMs < raisedMs || invokedMs >= disarmedMs) continue;
     const kind = kindOf(operation);
     const refused = isOutOfSpace(operation);
+    // While the alarm is being cleared, only puts may go either way.
+    if (returnedMs >= disarmingMs && (kind === 'put' || !refused)) continue;
     // Any other error (a timeout, no connection) says nothing about space.
     if (kind === undefined || (operation.outcome.status !== 'ok' && !refused)) continue;
     asked[kind].add(member);

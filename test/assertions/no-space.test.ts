@@ -84,6 +84,13 @@ describe('no-space', () => {
     expect(judge([...asked, put('k', 9, { at: 3000 }), again], later).status).toBe('inconclusive');
   });
 
+  test('fails a delete that is refused while the alarm is being cleared', () => {
+    const slow = events.with(1, { ...disarmed, data: { beganMs: 2900 } });
+    const undeleted = notOk('unknown', aDelete, { at: 4200 }, full);
+    expect(judge([...asked, undeleted, again], slow).summary).toContain('Delete refused');
+    expect(judge([...asked, stillFull(4200), again], slow).status).toBe('held');
+  });
+
   test('ignores other alarms', () => {
     const corrupt = { ...raised, data: { alarm: 'CORRUPT' } } as JournalEvent;
     expect(judge([again], [corrupt]).status).toBe('not-exercised');
