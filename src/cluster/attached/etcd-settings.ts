@@ -100,10 +100,13 @@ export function namesIn(invocation: EtcdInvocation): string[] {
   ];
 }
 
+/** The URLs that these settings list, without empty ones. */
+export const urlsIn = (invocation: EtcdInvocation, ...settings: readonly string[]): string[] =>
+  settings.flatMap((name) => settingOf(invocation, name)?.match(/[^,]+/g) ?? []);
+
 /** Where etcd listens for clients. Empty if that is not set. */
 export function clientListenersOf(invocation: EtcdInvocation): Listener[] {
-  const urls = settingOf(invocation, 'listen-client-urls')?.split(',') ?? [];
-  return urls.flatMap((url) => {
+  return urlsIn(invocation, 'listen-client-urls').flatMap((url) => {
     if (!/^https?:.*:\d+\/?$/.test(url)) return [];
     const { address } = endpointOf(url.replace('//localhost:', '//127.0.0.1:'), 'http');
     const [, ip = '', port] = /^\[?(.*?)\]?:(\d+)$/.exec(address) ?? [];

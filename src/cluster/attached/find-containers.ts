@@ -4,7 +4,7 @@ import type { Engine } from '../../docker/engine.ts';
 import { endpointOf, isLoopback, isWildcard } from '../../etcd/endpoint.ts';
 import { DrillError } from '../../lib/errors.ts';
 import { hostIn } from '../../lib/own-address.ts';
-import { type EtcdInvocation, namesEtcd, settingOf } from './etcd-settings.ts';
+import { type EtcdInvocation, namesEtcd, urlsIn } from './etcd-settings.ts';
 import { invocationOf, readInvocation } from './read-invocation.ts';
 
 /** A running container of somebody else's that runs etcd, and how this machine reaches its client port. */
@@ -70,9 +70,8 @@ export function reach(
   { location }: Engine,
   invocation: EtcdInvocation = invocationOf(info),
 ): EtcdContainer {
-  const urls = settingOf(invocation, 'listen-client-urls')?.split(',') ?? [];
-  const listening = urls
-    .filter((url) => url !== '' && !url.startsWith('unix'))
+  const listening = urlsIn(invocation, 'listen-client-urls')
+    .filter((url) => !url.startsWith('unix'))
     .map((url) => endpointOf(url, 'http'));
   const { scheme, address } = listening.find((each) => !isLoopback(each.address)) ??
     listening[0] ?? { scheme: 'http', address: '0.0.0.0:2379' };

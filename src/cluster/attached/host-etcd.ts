@@ -15,6 +15,7 @@ import {
   parseFile,
   printFile,
   settingOf,
+  urlsIn,
 } from './etcd-settings.ts';
 import { printFileFaults, whyCannotStart } from './file-faults.ts';
 import { isK3s, manifestsOf, mountsOfPod, mountsOfUnit } from './host-service.ts';
@@ -270,9 +271,6 @@ const portsOf = ({ invocation }: HostEtcd): string[] => {
   const urls = urlsIn(invocation, 'listen-client-urls');
   return urls.length === 0 ? ['2379'] : urls.map((url) => url.split(':').at(-1) ?? '');
 };
-
-const urlsIn = (invocation: EtcdInvocation, ...settings: readonly string[]): string[] =>
-  settings.flatMap((name) => settingOf(invocation, name)?.match(/[^,]+/g) ?? []);
 
 /** Files of the host that clients can use, if it demands certificates. */
 export function clientFilesOf({ invocation, cwd = '/' }: HostEtcd) {

@@ -186,10 +186,12 @@ test('uses the address of the host if etcd announces only loopback', () => {
   expect(urlsOf('http://0.0.0.0:2379')).toEqual(['http://10.0.0.9:2379']);
   expect(urlsOf('http://localhost:2379')).toEqual([]);
   const onIpv6 = hostEtcd('etcd', 'ETCD_LISTEN_CLIENT_URLS=http://[::]:2379');
-  expect(
-    clientUrlsOf(hostEtcd('etcd', 'ETCD_LISTEN_CLIENT_URLS=http://[::1]:2479,'), '::1'),
-  ).toEqual(['http://[::1]:2479']);
   expect(clientUrlsOf(onIpv6, 'fd00::9')).toEqual(['http://[fd00::9]:2379']);
+});
+
+test('finds no client URL after a trailing comma', () => {
+  const etcd = hostEtcd('etcd', 'ETCD_LISTEN_CLIENT_URLS=http://[::1]:2479,');
+  expect(clientUrlsOf(etcd, '::1')).toEqual(['http://[::1]:2479']);
 });
 
 test('tells several etcds of a host apart', () => {
