@@ -91,6 +91,29 @@ describe('no-space', () => {
     expect(judge([...asked, stillFull(4200), again], slow).status).toBe('held');
   });
 
+  test('counts no request that was rightly answered while the alarm was being cleared', () => {
+    const slow = events.with(1, { ...disarmed, data: { beganMs: 2900 } });
+    const meanwhile = [stillFull(4200), read('k', 8, { at: 4300 })];
+    expect(judge([...asked, ...meanwhile, again], slow).counts).toEqual({
+      puts: 3,
+      reads: 3,
+      deletes: 3,
+    });
+  });
+
+  test('takes an alarm for a second one only if a put was refused before its end', () => {
+    const slow = [raised, { ...raised, t: 4000 }, { ...disarmed, data: { beganMs: 2900 } }];
+    const afterwards = [put('k', 9, { at: 3000 }), read('k', 9, { at: 4200 }), stillFull(5200)];
+    expect(judge([...asked, ...afterwards, again], slow).status).toBe('held');
+  });
+
+  test('reports a delete that is refused during the second alarm once', () => {
+    const twice = [...events, { ...raised, t: 6000 }, { ...disarmed, t: 7000 }];
+    const undeleted = notOk('unknown', aDelete, { at: 6500 }, full);
+    const operations = [...asked, again, undeleted, put('k', 11, { at: 7500 })];
+    expect(judge(operations, twice)).toHaveProperty('violations.length', 1);
+  });
+
   test('ignores other alarms', () => {
     const corrupt = { ...raised, data: { alarm: 'CORRUPT' } } as JournalEvent;
     expect(judge([again], [corrupt]).status).toBe('not-exercised');
