@@ -1,49 +1,113 @@
-import { children, type Node, nodes, parse } from './promql.ts';
+import {
+  anyValue,
+  calculated,
+  compared,
+  hull,
+  type Interval,
+  isPoint,
+  isZero,
+  monotone,
+} from './interval.ts';
+import { isScalar } from './is-scalar.ts';
+import { children, comparisons, type Node, nodes, parse } from './promql.ts';
 
-/** What the result of an expression can be. */
-const [empty, zero, constant, varying] = [0, 1, 2, 3];
+/** What is known about the result of an expression. Undefined if it never has a series. */
+type Result = { readonly values: Interval; readonly readsSeries: boolean } | undefined;
 
 /** A filter that every healthy member passes. */
 const isUp = /^(?:up|etcd_server_has_leader)\s*(?:\{.*\})?\s*(?:[=>]=\s*1|(?:>|!=)\s*0)$/;
 
-/** These give another number for 0. */
-const makesOfZero = ['Count', 'CountValues', 'Group', 'BoolModifier', 'Pow'];
-
-/** These comparisons give 0 for 0. */
-const keepsZero = /^\s*(?:>\s*bool\s+[\d.]+|!=\s*bool\s+0)$/i;
-
 const readsClock = /^(?:time|minute|hour|month|year|days?_\w+)\s*\(\s*\)$/;
 
-/** Whether any series can change the result of an expression, if only some of its selectors may have series. A rule may also fire by the clock. */
+/**
+ * Whether any series can change the value of a query, or make a rule fire, if only some of its selectors may have series.
+ * A rule may also fire by the clock. Evaluates the expression with interval arithmetic.
+ */
 export function observes(
   expr: string,
   mayHaveSeries: (selector: string) => boolean,
   isRule = false,
 ): boolean {
-  const textOf = ({ from, to }: Node): string => expr.slice(from, to);
+  const textOf = (node: Node | null): string => (node ? expr.slice(node.from, node.to) : '');
   // Unless it filters them, `absent` asks for missing series on purpose.
-  const asksForSeries = (absent: Node): boolean =>
-    nodes(absent).every((each) =>
+  const asksForSeries = (call: Node): boolean =>
+    textOf(call).startsWith('absent') &&
+    nodes(call).every((each) =>
       each.name === 'BinaryExpr' ? isUp.test(textOf(each)) : !textOf(each).startsWith('ALERTS'),
     );
-  const resultOf = (node: Node): number => {
-    if (node.name === 'VectorSelector') return mayHaveSeries(textOf(node)) ? varying : empty;
-    if (node.name === 'NumberDurationLiteral') return Number(textOf(node)) === 0 ? zero : constant;
-    if (isRule && readsClock.test(textOf(node))) return varying;
-    const parts = children(node).map(resultOf);
-    const [left = empty, right = empty] = [parts[0], parts.at(-1)];
-    if (node.name === 'FunctionCall' && textOf(node).startsWith('absent'))
-      return asksForSeries(node) ? varying : Math.max(constant, ...parts);
-    if (node.getChild('Or')) return Math.max(left, right);
-    if (node.getChild('Unless') ? left === empty : parts.includes(empty)) return empty;
-    // A share of nothing is 0, whatever the total.
-    if (node.getChild('Div') && left === zero) return zero;
-    if (node.getChild('Mul') && Math.min(left, right) === zero) return zero;
-    if (left === zero && keepsZero.test(expr.slice(node.firstChild?.to, node.to))) return zero;
-    const isCall = node.name === 'FunctionCall' && !textOf(node).startsWith('vector');
-    return Math.max(isCall || makesOfZero.includes(node.name) ? constant : zero, ...parts);
+  const resultOf = (node: Node): Result => {
+    const text = textOf(node);
+    if (node.name === 'VectorSelector') return mayHaveSeries(text) ? observed : undefined;
+    if (node.name === 'NumberDurationLiteral' && !Number.isNaN(Number(text)))
+      return constant([Number(text), Number(text)]);
+    const body = node.getChild('FunctionCallBody');
+    if (body && (asksForSeries(node) || (isRule && readsClock.test(text)))) return observed;
+    const operands = (body ?? node).getChildren('Expr').map(resultOf);
+    if (body) return called(textOf(node.firstChild).toLowerCase(), operands);
+    if (node.name === 'BinaryExpr') return combined(node, operands, textOf(node.firstChild));
+    if (operands.length === 0) return constant(anyValue);
+    const [inner] = operands;
+    return inner && node.name === 'UnaryExpr' && text.startsWith('-')
+      ? { ...inner, values: calculated('Sub', [0, 0], inner.values) }
+      : inner;
   };
   // The parser reads `a or b offset 1m < c` as if the offset were around `a or b`.
-  const undelayed = expr.replaceAll(/\boffset\s+-?\d\w*/gi, ({ length }) => ' '.repeat(length));
-  return resultOf(parse(undelayed)) === varying;
+  const delays = /\boffset\s+-?\d\w*|@\s*(?:[\d.]+|(?:start|end)\s*\(\s*\))/gi;
+  const result = resultOf(parse(expr.replaceAll(delays, ({ length }) => ' '.repeat(length))));
+  return result?.readsSeries === true && (isRule || !isPoint(result.values));
+}
+
+const observed = { values: anyValue, readsSeries: true };
+const constant = (values: Interval): Result => ({ values, readsSeries: false });
+
+function combined(node: Node, [left, right]: readonly Result[], leftText: string): Result {
+  const operator = children(node).find(({ name }, at) => at > 0 && name !== 'LineComment')?.name;
+  if (left === undefined) return operator === 'Or' ? right : undefined;
+  if (right === undefined) return operator === 'Or' || operator === 'Unless' ? left : undefined;
+  const giving = (values: Interval): Result => ({
+    values,
+    readsSeries: left.readsSeries || right.readsSeries,
+  });
+  // Whether a filter lets a constant pass is an observation, unless it is the 0 that stands in for missing series.
+  const filtered = (values: Interval) => giving(isZero(values) ? values : anyValue);
+  if (operator === 'Or') return giving(hull(left.values, right.values));
+  if (operator === 'And' || operator === 'Unless') return filtered(left.values);
+  if (operator === undefined || !comparisons.includes(operator))
+    return giving(calculated(operator ?? '', left.values, right.values));
+  const holds = compared(operator, left.values, right.values);
+  if (node.getChild('BoolModifier')) return giving([Number(holds ?? 0), Number(holds ?? 1)]);
+  const { values } = isScalar(leftText) ? right : left;
+  if (holds === undefined) return filtered(values);
+  return holds ? giving(values) : undefined;
+}
+
+const keepsValues =
+  /^(?:vector|scalar|(?:min|max|avg|last)(?:_over_time)?|label_\w+|sort\w*|topk|bottomk)$/;
+const keepsZero = /^(?:abs|round|sgn|sqrt|i?rate|increase|i?delta|deriv|changes|resets)$/;
+const monotoneFunctions: Readonly<Record<string, (a: number, b: number) => number>> = {
+  ceil: Math.ceil,
+  floor: Math.floor,
+  clamp_min: Math.max,
+  clamp_max: Math.min,
+};
+
+/** A function or an aggregation. */
+function called(name: string, operands: readonly Result[]): Result {
+  const known = operands.filter((each) => each !== undefined);
+  if (known.length < operands.length) {
+    if (name === 'scalar') return constant([NaN, NaN]);
+    return name.startsWith('absent') ? constant([1, 1]) : undefined;
+  }
+  const readsSeries = known.some((each) => each.readsSeries);
+  const all = known.map(({ values }) => values);
+  const [first = anyValue, second = first] = name.endsWith('k') ? all.toReversed() : all;
+  return { values: valuesOf(name, first, second), readsSeries };
+}
+
+function valuesOf(name: string, first: Interval, second: Interval): Interval {
+  const operation = monotoneFunctions[name];
+  if (operation) return monotone(operation, first, second);
+  if (keepsValues.test(name) || (keepsZero.test(name) && isZero(first))) return first;
+  if (name === 'count') return [1, Infinity];
+  return /^sum(?:_over_time)?$/.test(name) ? calculated('Mul', first, [1, Infinity]) : anyValue;
 }

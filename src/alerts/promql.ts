@@ -37,7 +37,7 @@ export interface Part {
   readonly limit?: string;
 }
 
-const comparisons: readonly string[] = ['Gtr', 'Gte', 'Lss', 'Lte', 'Eql', 'Neq'];
+export const comparisons: readonly string[] = ['Gtr', 'Gte', 'Lss', 'Lte', 'Eql', 'Neq'];
 const sets: readonly string[] = ['And', 'Or', 'Unless'];
 
 /** The parts of an expression, each once. */

@@ -28,10 +28,6 @@ test.for([
   ['sum(none) or sum(some) * 0', false],
   ['sum(none) or sum(some) + some * 0', true],
   ['sum(none) or sum(some) * 0.5', true],
-  ['none or vector(time()) > 5', true],
-  ['hour() > 5 unless none', true],
-  ['time() - none < 60', false],
-  ['none and on () hour() > 5', false],
   ['count(none or vector(0)) / some', true],
   ['group(none or vector(0)) * some', true],
   ['some * ((max(none) or vector(0)) == bool 0)', true],
@@ -44,10 +40,50 @@ test.for([
   ['(sum(some) or vector(0)) / count(some)', true],
   ['(sum(none) or vector(1)) / count(some)', true],
   ['some == 0 or none offset 5m < none', true],
+  ['some == 0 or none @ 100 < none', true],
+  ['time() - (max(none) or vector(time()))', false],
+  ['(sum(none) or vector(0)) > bool count(some) / 2', false],
+  ['(sum(none) or vector(0)) > bool count(some) - 2', true],
+  ['(sum(none) or vector(0)) < count(some) / 2', false],
+  ['(sum(none) or vector(0)) >= bool floor(count(some) / 2) + 1', false],
+  ['(sum(none) or vector(0)) >= bool floor(count(some) / 2)', true],
+  ['((sum(none) or vector(0)) >= bool 1) * count(some)', false],
+  ['((sum(none) or vector(0)) == bool 1) * count(some)', false],
+  ['(sum(none) or vector(0)) ^ 2 / count(some)', false],
+  ['(sum(none) or vector(0)) ^ 0 / count(some)', true],
+  ['(1 - (min(none) or vector(1))) / count(some)', false],
+  ['(1 + -(min(none) or vector(1))) / count(some)', false],
+  ['clamp_max(sum(none) or vector(0), 1) / count(some)', false],
+  ['clamp_min(sum(none) or vector(0), 1) / count(some)', true],
+  ['max_over_time((sum(none) or vector(0))[1m:]) / count(some)', false],
+  ['topk(1, none or vector(0)) / count(some)', false],
+  ['round(sum(none) or vector(0)) / count(some)', false],
+  ['exp(sum(none) or vector(0)) / count(some)', true],
+  ['sum(none) or vector(0) and on () count(some) > 0', false],
+  ['none or vector(1) and on () some == 0', true],
+  ['none or 0 < some', true],
+  ['some * (scalar(none) != bool 1)', true],
+  ['some * scalar(none)', false],
+  ['some > scalar(none)', false],
+  ['vector(scalar(none)) or some', true],
+  ['none or (some == 0) * 0 + 1 or vector(0)', true],
+  ['count(none or 0 * some)', true],
+  ['sum(none or 1 + 0 * some)', true],
+  ['none or 1 / (some > bool 0)', true],
+  ['none or some > bool 5m', true],
 ] as const)('%s observes something: %s', ([expr, does]) => {
-  expect(observes(expr, (selector) => selector === 'some', true)).toBe(does);
+  expect(observes(expr, (selector) => selector === 'some')).toBe(does);
 });
 
-test('a query observes nothing by reading the clock', () => {
-  expect(observes('time() - (max(none) or vector(time()))', () => false)).toBe(false);
+test.for([
+  ['none or vector(time()) > 5', true],
+  ['hour() > 5 unless none', true],
+  ['time() - none < 60', false],
+  ['none and on () hour() > 5', false],
+  ['none or (some == 0) * 0', true],
+  ['(sum(none) or vector(0)) / count(some) > 0.1', false],
+  ['(sum(none) or vector(0)) > count(some) / 2', false],
+  ['(sum(none) or vector(0)) > sum(some)', true],
+] as const)('the rule %s may fire: %s', ([expr, may]) => {
+  expect(observes(expr, (selector) => selector === 'some', true)).toBe(may);
 });
