@@ -1,9 +1,16 @@
 import { z } from 'zod';
 import { faultsOf } from '../facts/faults.ts';
-import { type Recovery, recoveriesOf, recoveryParts, recoveryTimeMs } from '../facts/steps.ts';
+import {
+  type Recovery,
+  recoveriesOf,
+  recoveryParts,
+  recoveryTimeMs,
+  serviceAfter,
+} from '../facts/steps.ts';
 import { formatDuration } from '../lib/duration.ts';
 import type { RecordedRun } from '../record/journal/recorded-run.ts';
 import type { Measurement } from '../record/verdict.ts';
+import { sentenceCase } from '../report/format.ts';
 import { defineCheck, type Findings, withinOption, measurement } from './assertion.ts';
 import { tooLate } from './evidence/stalls.ts';
 
@@ -83,7 +90,11 @@ function judge(run: RecordedRun, { within: boundMs }: z.output<typeof withinOpti
     measurements: slowest(unseen.length > 0 ? [] : ended).flatMap((recovery) =>
       measured(recovery, boundMs),
     ),
-    held: ended.map((recovery) => `Full service after ${told(recovery, bound)}`).join('. '),
+    held: ended
+      .map(
+        (recovery) => `${sentenceCase(serviceAfter(run, recovery))} after ${told(recovery, bound)}`,
+      )
+      .join('. '),
   };
 }
 

@@ -15,6 +15,8 @@ import { type IsolatedOperation, whileIsolated } from './evidence/isolation.ts';
 const timeoutMs = 1000;
 /** A member that started this long before a cut has had a quorum. */
 const startsWithinMs = 2000;
+/** The default deadline of the load. With a longer one, a read may wait until the cut ends. */
+const hangsAfterMs = 3000;
 const excuse = 'another fault, a defragmentation or a stall of drill';
 
 /**
@@ -44,8 +46,10 @@ function judge(
     (change) => change.state === 'exited' && wasCaused(run, change),
   );
   for (const asked of operations) {
-    if (asked.ending === 'pending' || !isSerializableRead(asked.operation.request)) continue;
-    const { member, invokedMs, returnedMs, outcome } = asked.operation;
+    const { member, invokedMs, returnedMs, request, outcome } = asked.operation;
+    const isPending = asked.ending === 'pending';
+    if (!isSerializableRead(request) || (isPending && asked.cut.endsMs - invokedMs < hangsAfterMs))
+      continue;
     const tookMs = returnedMs - invokedMs;
     if (outcome.status === 'never-sent') {
       if (Math.min(tookMs, returnedMs - asked.cut.injectedMs) >= timeoutMs)
@@ -56,7 +60,7 @@ function judge(
     // The answer may have come in time, and drill noticed it too late.
     const isUnheard = isExplained(run, { fromMs: invokedMs, toMs: returnedMs, forMs: tookMs / 2 });
     // A user without permission gets an answer, too.
-    const isFailed = !isServed(outcome);
+    const isFailed = isPending || !isServed(outcome);
     const isHindered = hindrances.some(
       (fault) => fault.targets.includes(member) && mayAct(fault, invokedMs, returnedMs),
     );
@@ -118,8 +122,8 @@ function violationOf(
 ) {
   const first = failed.slice(0, 1).map(({ operation, position }) => {
     const { outcome, invokedMs } = operation;
-    const error = outcome.status === 'ok' ? '' : `: ${outcome.error.message}`;
-    return `${describeOperation(operation, position)}, sent at ${formatDuration(invokedMs)}${error}`;
+    const error = outcome.status === 'ok' ? 'no answer during the cut' : outcome.error.message;
+    return `${describeOperation(operation, position)}, sent at ${formatDuration(invokedMs)}: ${error}`;
   });
   return {
     message: `${failed.length} of ${amount(tries.get(member) ?? 0, 'serializable read')} failed on ${member} while isolated, first ${first.join('')}`,

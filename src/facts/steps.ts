@@ -1,8 +1,11 @@
 import { exitCode } from '../lib/errors.ts';
+import { listed } from '../lib/listed.ts';
 import type { JournalEventOf } from '../record/journal/events.ts';
 import { eventsOf, observed, type RecordedRun } from '../record/journal/recorded-run.ts';
 import { rehearsalOf } from '../record/rehearsal.ts';
+import { votersAt } from './cluster.ts';
 import { wasIdle } from './idle.ts';
+import { upAt } from './quorum-spans.ts';
 import { isExplained } from './stalled.ts';
 import { onlyReads, writesOf } from './write-gaps.ts';
 
@@ -190,3 +193,10 @@ export const recoveryParts = ({ sinceMs, startMs, phases }: Recovery) => [
 
 /** From the start of the outage to the end. */
 export const recoveryTimeMs = ({ sinceMs, endMs }: Recovery): number => endMs - sinceMs;
+
+/** The scenario decides when a recovery ends, which may be before every member is back. */
+export function serviceAfter(run: RecordedRun, { endMs }: Recovery): string {
+  const up = upAt(run, endMs);
+  const down = votersAt(run, endMs).filter((voter) => !up.has(voter));
+  return down.length === 0 ? 'full service' : `service without ${listed(down)}`;
+}

@@ -27,6 +27,14 @@ describe('full service', () => {
     ]);
   });
 
+  test.for([
+    [12_000, /^Full service after 2.8 s/],
+    [13_000, /^Service without m2 after 2.8 s/],
+  ] as const)('names a voter that is still down, if it is back at %i', ([backMs, summary]) => {
+    const states = [memberState('m2', 'exited', 10_000), memberState('m2', 'running', backMs)];
+    expect(judge([...restored, ...states]).summary).toMatch(summary);
+  });
+
   test('fails if it is too late, counted from the outage and not from the start of the recovery', () => {
     const verdict = judge(recoveryEvents('restore', 9000, [['restore', 10_500, 12_800]]));
     expect(verdict.status).toBe('violated');

@@ -33,6 +33,14 @@ test('fails if a serializable read is not answered', () => {
   });
 });
 
+test.for([
+  [17_000, /^1 of 3 .*: no answer during the cut$/],
+  [17_001, /^2 serializable reads answered/],
+] as const)('a read is sent at %i, and waits until the cut ends at 20 s', ([at, summary]) => {
+  const operations = [...answered, read('k/1', 4, { at, tookMs: 4000 }, true)];
+  expect(judge(runOf({ events, operations })).summary).toMatch(summary);
+});
+
 test('ignores reads whose answers drill could not hear, because the machine stalled', () => {
   const unheard = notOk('unknown', request, { at: 13_000, tookMs: 3000 });
   const judged = (lastedMs: number, ...others: typeof answered) => {

@@ -1,7 +1,7 @@
 import { electionsOf, wasAskedFor } from '../../facts/elections.ts';
 import type { Fault } from '../../facts/faults.ts';
 import { mayHaveUndoneMore } from '../../facts/objects.ts';
-import { recoveriesOf, recoveryParts, recoveryTimeMs } from '../../facts/steps.ts';
+import { recoveriesOf, recoveryParts, recoveryTimeMs, serviceAfter } from '../../facts/steps.ts';
 import { stopsBeside } from '../../facts/stops.ts';
 import { lengthOf } from '../../facts/write-gaps.ts';
 import { listed } from '../../lib/listed.ts';
@@ -119,7 +119,7 @@ function fullService(run: RecordedRun): string[] {
       .map(({ name, tookMs }) => `${name} ${duration(tookMs)}`);
     const which = all.length === 1 ? '' : ` with “${each.title}”`;
     const took = duration(recoveryTimeMs(each));
-    return `full service was back after ${took}${which} (${longest.join(', ')})`;
+    return `${serviceAfter(run, each)} was back after ${took}${which} (${longest.join(', ')})`;
   });
 }
 
