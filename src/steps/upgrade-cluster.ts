@@ -2,8 +2,8 @@ import { withElection } from '../cluster/cluster.ts';
 import minorOf from 'semver/functions/minor.js';
 import type { Member } from '../cluster/member.ts';
 import type { Duration } from '../lib/duration.ts';
-import { exitCode } from '../lib/errors.ts';
-import { readVersion } from '../etcd/diagnosis/read-version.ts';
+import { DrillError, exitCode, messageOf } from '../lib/errors.ts';
+import { type MemberVersion, readVersion } from '../etcd/diagnosis/read-version.ts';
 import { eventually } from '../lib/wait.ts';
 import { type Ending, type UpgradeStage, upgradeMember } from './upgrade-member.ts';
 
@@ -62,14 +62,30 @@ export async function awaitVersion(
     const subject = `cluster and storage version ${wanted}`;
     const wait = { subject, withinMs: movesWithinMs, everyMs: 100, code: exitCode.violated };
     await eventually(wait, async () => {
-      const told = await Promise.all(
-        cluster.members.map(({ client }) => readVersion(client.target)),
-      );
+      const told = await Promise.all(cluster.members.map(versionOf));
       const moved = told.every(
         ({ cluster: now, storage = wanted }) => now === wanted && storage === wanted,
       );
       return moved ? true : undefined;
     });
     observe('cluster-version', { version: wanted });
+  });
+}
+
+/** A healthy member is asked again, because it may just have started. */
+async function versionOf(member: Member): Promise<MemberVersion> {
+  try {
+    return await readVersion(member.client.target);
+  } catch (error) {
+    if (!(await member.health()).healthy) throw error;
+  }
+  return readVersion(member.client.target).catch(async (error: unknown) => {
+    const isSlow = error instanceof Error && error.name === 'AbortError';
+    if (isSlow || !(await member.health()).healthy) throw error;
+    throw new DrillError(
+      `${member.name} is healthy, but its client port serves no \`/version\`, so the cluster version is unknown: ${messageOf(error)}. Run this drill without \`--listen-client-http-urls\`.`,
+      exitCode.inconclusive,
+      error,
+    );
   });
 }
