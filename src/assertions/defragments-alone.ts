@@ -12,7 +12,7 @@ import { otherStops } from './evidence/other-stops.ts';
 import { leaderAfter, settlesWithinMs } from './evidence/phase-leader.ts';
 import { withoutCrashes } from './evidence/without-quorum.ts';
 import { type Defragmentation, defragmentations } from './evidence/defragmentations.ts';
-import { isServed } from '../facts/is-served.ts';
+import { isCompaction, isServed } from '../facts/is-served.ts';
 import { isOutOfSpace } from '../facts/write-gaps.ts';
 
 const options = z.strictObject({ others: durationOption });
@@ -202,6 +202,7 @@ function askedDuring(
     ({ member, startedMs }) => leaderAfter(run, startedMs, undefined).leader === member,
   );
   for (const operation of run.history.operations()) {
+    if (isCompaction(operation)) continue;
     const { request, invokedMs, returnedMs, outcome } = operation;
     const met = looked.filter(
       ({ done }) => invokedMs < done.endedMs && returnedMs > done.startedMs,

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { neverStarted, votersAt } from '../facts/cluster.ts';
 import { faultsOf } from '../facts/faults.ts';
-import { isServed, whyRejected } from '../facts/is-served.ts';
+import { isCompaction, isServed, whyRejected } from '../facts/is-served.ts';
 import { isNearStall } from '../facts/stalled.ts';
 import { type Step, stepsWithId } from '../facts/steps.ts';
 import { stopsOf } from '../facts/stops.ts';
@@ -99,7 +99,7 @@ function askedDuring(run: RecordedRun, { startMs, endMs }: Step, boundMs: number
   const rejected: string[] = [];
   for (const operation of run.history.operations()) {
     const { member, invokedMs, returnedMs, outcome } = operation;
-    if (invokedMs < startMs || invokedMs >= endMs) continue;
+    if (invokedMs < startMs || invokedMs >= endMs || isCompaction(operation)) continue;
     // Still in flight when the next fault or stop began, so this step did not cause the failure.
     if (!isServed(outcome) && returnedMs > untilMs && untilMs - invokedMs <= boundMs) continue;
     found.requests += 1;

@@ -22,7 +22,7 @@ import {
   withOnly,
 } from './evidence/silences.ts';
 import { withoutCrashes } from './evidence/without-quorum.ts';
-import { isServed } from '../facts/is-served.ts';
+import { isCompaction, isServed } from '../facts/is-served.ts';
 import { readingAll } from './evidence/unreadable.ts';
 
 /** Fewer requests have no meaningful p99. */
@@ -237,7 +237,7 @@ function tooSilent(
 const overlapMs = (silence: Silence, fromMs: number, toMs: number): number =>
   Math.max(0, Math.min(silence.fromMs + silence.forMs, toMs) - Math.max(silence.fromMs, fromMs));
 
-/** The other voters whose hang no client would have seen. drill's compactions also ask one now and then. */
+/** The other voters whose hang no client would have seen. */
 function unaskedOf(run: RecordedRun, { member, fromMs, toMs }: Observed<'spared'>): string[] {
   const byMember = Map.groupBy(
     asked(run, member, fromMs, toMs).filter(mayHaveReached),
@@ -262,7 +262,8 @@ function asked(run: RecordedRun, except: string, fromMs: number, toMs: number): 
   const found: Operation[] = [];
   for (const operation of run.history.operations()) {
     const { member, invokedMs } = operation;
-    if (member !== except && invokedMs >= fromMs && invokedMs < toMs) found.push(operation);
+    if (member === except || isCompaction(operation)) continue;
+    if (invokedMs >= fromMs && invokedMs < toMs) found.push(operation);
   }
   return found;
 }

@@ -27,3 +27,6 @@ export function whyRejected({
   const lacksPermission = isDenied(outcome.error) && user === undefined;
   return lacksPermission || isOverLimit(outcome.error) ? outcome.error.message : undefined;
 }
+
+/** etcd answers a compaction once the old revisions are deleted, so neither its duration nor a timeout shows how a member serves. */
+export const isCompaction = ({ request }: Operation): boolean => request.kind === 'compact';

@@ -5,6 +5,7 @@ import {
   type Result,
 } from '../record/history/operation.ts';
 import { eventsOf, observed, type RecordedRun } from '../record/journal/recorded-run.ts';
+import { isCompaction } from './is-served.ts';
 import { lastWriteWithinMs, sendingEndMs, wasCutShort } from './load-end.ts';
 import { explainedMs } from './stalled.ts';
 
@@ -204,7 +205,7 @@ export function writesOf(run: RecordedRun): Write[] {
   const writes: Write[] = [];
   let isFull = false;
   for (const operation of run.history.operations()) {
-    if (!isWrite(operation.request)) continue;
+    if (!isWrite(operation.request) || isCompaction(operation)) continue;
     const { member, invokedMs, returnedMs, outcome } = operation;
     if (isFull && outcome.status === 'ok') isFull = !hasPut(outcome.result);
     else isFull ||= isOutOfSpace(operation);

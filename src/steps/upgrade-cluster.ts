@@ -83,7 +83,7 @@ async function versionOf(member: Member): Promise<MemberVersion> {
     const isSlow = error instanceof Error && error.name === 'AbortError';
     if (isSlow || !(await member.health()).healthy) throw error;
     throw new DrillError(
-      `${member.name} is healthy, but its client port serves no \`/version\`, so the cluster version is unknown: ${messageOf(error)}. Run this drill without \`--listen-client-http-urls\`.`,
+      `${member.name} is healthy, but its client port serves no \`/version\`, so the cluster version is unknown: ${messageOf(error)}. Run this drill without \`--listen-client-http-urls\` and \`--host-whitelist\`.`,
       exitCode.inconclusive,
       error,
     );

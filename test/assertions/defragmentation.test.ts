@@ -96,6 +96,15 @@ describe('defragments-alone', () => {
     put('k', 20 + nth, { at: 3100, member }),
   ]);
 
+  test('does not blame a defragmentation for a long compaction', () => {
+    const slow = notOk(
+      'unknown',
+      { kind: 'compact', revision: 5 },
+      { at: 1000, tookMs: 900, member: 'm3' },
+    );
+    expect(judge(runOf({ events, operations: [...asked, slow] })).status).toBe('held');
+  });
+
   test('cannot tell what a defragmentation did that timed out, and blames no other one for it', () => {
     const data = { startedMs: 1500, durationMs: 1000, error: 'timed out' };
     const unended = {

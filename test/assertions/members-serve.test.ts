@@ -318,3 +318,11 @@ test('counts the requests of nested steps once', () => {
   const served = requests(() => false);
   expect(judged(served, ...nested).summary).toBe(judged(served).summary);
 });
+
+test('a compaction that outlasts the load is no silence', () => {
+  const slow = notOk('unknown', { kind: 'compact', revision: 5 }, { at: 19_900, tookMs: 3000 });
+  expect(judged([...requests(() => false), slow])).toMatchObject({
+    status: 'held',
+    summary: '600 of 600 requests served',
+  });
+});

@@ -392,3 +392,16 @@ test('names the percentile if members are slow and one also hangs', () => {
     /^Other members answered in 500 ms at p99, 5 ms before \(limit: 100 ms more\)$/,
   );
 });
+
+test('a long compaction does not show that a member answers', () => {
+  const slow = notOk(
+    'unknown',
+    { kind: 'compact', revision: 5 },
+    { at: 5000, tookMs: 3000, member: 'm2' },
+  );
+  const operations = [...answers(1000, 5), ...answers(5000, 5), slow];
+  expect(assertion.judge(runWith({ events: [spared], operations }))).toMatchObject({
+    status: 'inconclusive',
+    summary: expect.stringMatching(/m2/),
+  });
+});

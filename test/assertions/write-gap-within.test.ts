@@ -311,3 +311,9 @@ test.each([
   });
   expect(assertion.judge(run).status).toBe(status);
 });
+
+test('a compaction that times out after the last write is no gap', () => {
+  const slow = notOk('unknown', { kind: 'compact', revision: 5 }, { at: 3950, tookMs: 3000 });
+  const judged = (...operations: (typeof slow)[]) => assertion.judge(runOf({ events, operations }));
+  expect(judged(...steady(500, 4000), slow)).toEqual(judged(...steady(500, 4000)));
+});

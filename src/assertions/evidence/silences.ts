@@ -1,4 +1,4 @@
-import { isServed } from '../../facts/is-served.ts';
+import { isCompaction, isServed } from '../../facts/is-served.ts';
 import type { TimeSpan } from '../../facts/write-gaps.ts';
 import type { Operation } from '../../record/history/operation.ts';
 import { eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts';
@@ -46,7 +46,9 @@ export function silencesIn(run: RecordedRun, step: TimeSpan): Silence[] {
 /** `askedMs` is when the oldest request of the step was sent that the member had not answered before this one. */
 export function answersIn(run: RecordedRun, { startMs, endMs }: TimeSpan) {
   const answers = [];
-  for (const { member, invokedMs, returnedMs, outcome } of run.history.operations()) {
+  for (const operation of run.history.operations()) {
+    if (isCompaction(operation)) continue;
+    const { member, invokedMs, returnedMs, outcome } = operation;
     const isInStep = invokedMs >= startMs && invokedMs < endMs;
     const served = isServed(outcome);
     if (isInStep || served)
