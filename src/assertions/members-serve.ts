@@ -7,7 +7,7 @@ import { type Step, stepsWithId } from '../facts/steps.ts';
 import { stopsOf } from '../facts/stops.ts';
 import { formatDuration } from '../lib/duration.ts';
 import { listed } from '../lib/listed.ts';
-import { isSerializableRead } from '../record/history/operation.ts';
+import { isLinearizableRead, isWrite, type Operation } from '../record/history/operation.ts';
 import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
 import { amount, count } from '../report/format.ts';
 import { atTime, defineCheck, durationOption, type Findings } from './assertion.ts';
@@ -21,7 +21,7 @@ const options = z.strictObject({ within: durationOption, during: z.string() });
 /**
  * For times without a fault, in steps with the id `during`: no member leaves its clients without an answer for longer
  * than `within`, and 99 in 100 requests are served. The others leave room for clients that reconnect.
- * Answering only serializable reads is not enough.
+ * Answering only what needs no quorum is not enough.
  */
 export const membersServe = defineCheck(
   'members-serve',
@@ -40,8 +40,8 @@ function judge(run: RecordedRun, { within: boundMs, during }: z.output<typeof op
       .map((silence) => ({ ...silence, limitMs: boundMs + defragmentedMs(run, silence) }))
       .filter(({ forMs, limitMs }) => forMs > limitMs);
   const mute = tooLong(run);
-  const silences = mute.length > 0 ? mute : tooLong(withoutLocalReads(run));
-  const what = mute.length > 0 ? 'no request' : 'only serializable reads';
+  const silences = mute.length > 0 ? mute : tooLong(withOnly(run, needsQuorum));
+  const what = mute.length > 0 ? 'no request' : 'no write or linearizable read';
   const sum = (of: 'requests' | 'unserved' | 'excused'): number =>
     asked.reduce((total, each) => total + each[of], 0);
   const [requests, unserved, excused] = [sum('requests'), sum('unserved'), sum('excused')];
@@ -87,9 +87,9 @@ function judge(run: RecordedRun, { within: boundMs, during }: z.output<typeof op
   };
 }
 
-/** A member answers serializable reads even if it is cut off. */
-const withoutLocalReads = (run: RecordedRun): RecordedRun =>
-  withOnly(run, ({ request }) => !isSerializableRead(request));
+/** A member answers serializable reads even if it is cut off, and forwards calls about leases even if its disk hangs. */
+const needsQuorum = ({ request }: Operation): boolean =>
+  isWrite(request) || isLinearizableRead(request);
 
 function askedDuring(run: RecordedRun, { startMs, endMs }: Step, boundMs: number) {
   const untilMs = nextStrikeMs(run, endMs);
@@ -127,7 +127,10 @@ function unseenIn(run: RecordedRun, step: Step, boundMs: number): string[] {
       isLasting ? targets.map((member) => ({ member, fromMs, toMs })) : [],
     ),
   ];
-  const served = struck.length === 0 ? [] : answersIn(run, step).filter((each) => each.served);
+  const served =
+    struck.length === 0
+      ? []
+      : answersIn(withOnly(run, needsQuorum), step).filter((each) => each.served);
   return struck.flatMap(({ member, fromMs, toMs }) => {
     const back = served.find((each) => each.member === member && each.returnedMs >= toMs);
     const endMs = toMs < step.startMs ? toMs : Math.min(back?.returnedMs ?? Infinity, step.endMs);
@@ -149,12 +152,13 @@ function unseenIn(run: RecordedRun, step: Step, boundMs: number): string[] {
 function unprovenIn(run: RecordedRun, { name, startMs, endMs }: Step, boundMs: number): string[] {
   const asked = new Map<string, { servedMs: number; heldUntilMs: number; ofStep: boolean[] }>();
   for (const operation of run.history.operations()) {
+    if (isCompaction(operation)) continue;
     const { member, invokedMs, returnedMs, outcome } = operation;
     if (returnedMs < startMs || invokedMs >= endMs || whyRejected(operation) !== undefined)
       continue;
     const own = asked.get(member) ?? { servedMs: Infinity, heldUntilMs: startMs, ofStep: [] };
     asked.set(member, own);
-    const served = isServed(outcome) && !isSerializableRead(operation.request);
+    const served = isServed(outcome) && needsQuorum(operation);
     if (served) own.servedMs = Math.min(own.servedMs, returnedMs);
     if (invokedMs < startMs) own.heldUntilMs = Math.max(own.heldUntilMs, returnedMs);
     else own.ofStep.push(served);
@@ -163,7 +167,7 @@ function unprovenIn(run: RecordedRun, { name, startMs, endMs }: Step, boundMs: n
   return [...asked].flatMap(([member, { servedMs, heldUntilMs, ofStep }]) => {
     if (!voters.includes(member)) return [];
     if (ofStep.length > 0 ? !ofStep.includes(true) : servedMs === Infinity)
-      return `${member} served no request in "${name}", or only serializable reads`;
+      return `${member} served no write or linearizable read in "${name}"`;
     const forMs = Math.min(servedMs, heldUntilMs, endMs) - startMs;
     return forMs > boundMs
       ? `${member} served no request in the first ${formatDuration(forMs)} of "${name}" (limit ${formatDuration(boundMs)}), but its clients still waited for earlier ones`

@@ -253,17 +253,22 @@ test.each([
   );
 });
 
-test('rejects a member that answers only serializable reads', () => {
-  const local = Array.from({ length: 100 }, (_, nth) =>
-    read('k', 2, { at: 10_000 + 100 * nth, member: 'm3' }, true),
-  );
+test.for([
+  { kind: 'range', key: 'k', serializable: true },
+  { kind: 'lease-keepalive', lease: 'a' },
+  { kind: 'lease-timetolive', lease: 'a' },
+] as const)('rejects a member that answers only %j', (request) => {
+  const local = Array.from({ length: 100 }, (_, nth) => ({
+    ...read('k', 2, { at: 10_000 + 100 * nth, member: 'm3' }),
+    request,
+  }));
   const others = requests(() => false).filter(
     ({ member, invokedMs }) => !isDown(member, invokedMs),
   );
   const hanging = notOk('unknown', aPut, { at: 12_000, tookMs: 2990, member: 'm3' });
   expect(judged([...others, ...local]).status).toBe('held');
   expect(judged([...others, ...local, hanging]).summary).toBe(
-    'm3 served only serializable reads for 2.99 s (limit 1 s) at 12 s',
+    'm3 served no write or linearizable read for 2.99 s (limit 1 s) at 12 s',
   );
 });
 
@@ -294,7 +299,7 @@ test.for([
   );
   expect(judged([...without('m3', Infinity), failed, ...served])).toMatchObject({
     status: 'inconclusive',
-    summary: 'm3 served no request in "Use the cluster", or only serializable reads',
+    summary: 'm3 served no write or linearizable read in "Use the cluster"',
   });
 });
 
