@@ -21,9 +21,11 @@ export function holdMs(test: AlertTest, rules: readonly Rule[]): number {
 
 const longestRangeMs = (expr: string): number => Math.max(0, ...rangesOf(expr).map(promDurationMs));
 
-/** How long a fault may have to last until it shows: `max_over_time(up[10m]) == 0` waits like `for: 10m`. */
+/** How long a fault may have to last until it shows: `max_over_time(up[10m]) == 0` waits like `for: 10m`, and `changes(up[10m]) > 0` clears then. */
 const windowMs = ({ expr }: Rule): number =>
-  /(?<!last)_over_time\s*\(/.test(expr) ? longestRangeMs(expr) : 0;
+  /(?<!last)_over_time\s*\(|\b(?:changes|resets|delta|deriv)\s*\(\s*up\b/.test(expr)
+    ? longestRangeMs(expr)
+    : 0;
 
 /** How long drill waits for the range of a rule. */
 export const lookbackMs = ({ expr }: Pick<Rule, 'expr'>): number =>

@@ -13,13 +13,13 @@ import {
   type RunValues,
   tooYoungFor,
   unplannedElection,
-  tooLateIn,
   unratedIn,
   whatItSaw,
   withoutQuota,
 } from './reasons.ts';
 import { neighbour } from './setups.ts';
 import { type AlertTest, alertTests, metricsOf, mustBeSilent, testsThatMove } from './tests.ts';
+import { silentIn, tooLateIn } from './untested.ts';
 
 interface During {
   readonly startMs: number;
@@ -202,9 +202,10 @@ function mustFire(rule: Rule, one: RuleTest, wrong: During, all: readonly RuleTe
       state: 'part',
       text: `${text}, but ${unmet} of its ${conditions.length} conditions was never true`,
     };
-  const unreadable = usual.unreadable ?? pods.unreadable;
+  const [unreadable, when] = [usual.unreadable ?? pods.unreadable, silentIn(rule, test)];
   if (unreadable !== undefined)
     return { state: 'part', text: `${text}, but the template of its \`${unreadable}\` fails` };
+  if (when !== undefined) return { state: 'part', text: `${text}, but it is silent ${when}` };
   // A series that drill lacks may silence it elsewhere.
   const why = missingIn(rule, all) ?? unratedIn(rule) ?? tooLateIn(rule);
   return { state: why === undefined ? 'right' : 'open', text, why };

@@ -254,16 +254,3 @@ const shown = (value: number, { expr }: Rule): string =>
   /^histogram_quantile\([^*/]*_seconds_bucket[^*/]*$/.test(withoutLabels(expr))
     ? formatDuration(value * 1000)
     : String(Number(value.toPrecision(3)));
-
-/** The certificates of the test last only minutes, so a limit in the wrong unit fires there, too. */
-export function tooLateIn({ expr, forMs }: Rule): string | undefined {
-  const { value = '', operator = '', limit = 0 } = comparisonOf(expr) ?? {};
-  const isTimeLeft =
-    /^[^/*]*cert\w*expir[^/*]*-\s*time\(\)[\s)]*$/.test(withoutLabels(value)) &&
-    operator.startsWith('<');
-  return isTimeLeft && 1000 * limit - forMs < hourMs
-    ? `its limit is in seconds, so it fires at most ${formatDuration(Math.max(0, 1000 * limit - forMs))} before the expiry`
-    : undefined;
-}
-
-const hourMs = 3_600_000;

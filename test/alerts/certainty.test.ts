@@ -99,7 +99,7 @@ test.for([
 });
 
 test('an alert that clears during the outage is not right because the recovery fires it again', () => {
-  const rule = { ...down, expr: 'changes(up[5m]) > 0' };
+  const rule = { ...down, expr: 'sum(changes(up[5m])) > 0' };
   const resultWith = (againMs: number) => {
     const spans = [firing(2 * minute, 6 * minute), firing(againMs, 16 * minute)];
     return resultOf(rule, tested('member-down', rule, spans));

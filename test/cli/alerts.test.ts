@@ -37,10 +37,12 @@ test('faults last until rules that are evaluated seldom can fire', () => {
   expect(lastsFor({ interval: '10m' })).toBe(26);
 });
 
-test('faults last until they fill the range of `max_over_time`', () => {
-  const rule = { name: 'Down', expr: 'max_over_time(up[10m]) == 0', forMs: 0 };
-  expect(holdMs(alertTests[0]!, [rule]) / 60_000).toBe(11);
-});
+test.for(['max_over_time(up[10m]) == 0', 'sum(changes(up[10m])) > 0'])(
+  'faults last until they fill the range of %s',
+  (expr) => {
+    expect(holdMs(alertTests[0]!, [{ name: 'Down', expr, forMs: 0 }]) / 60_000).toBe(11);
+  },
+);
 
 /** Tests a rule with this script in place of each run. */
 function alertsWith(script: string) {
