@@ -42,6 +42,7 @@ function judge(run: RecordedRun, { within: boundMs }: z.output<typeof withinOpti
   const delayed = late.filter((recovery) => recoveryTimeMs(recovery) <= excusedUntilMs(recovery));
   const unseen = ended.filter(({ isUnseen }) => isUnseen);
   const bound = formatDuration(boundMs);
+  const reached = (recovery: Recovery): string => sentenceCase(serviceAfter(run, recovery));
   return {
     violations: [
       ...failed
@@ -56,7 +57,7 @@ function judge(run: RecordedRun, { within: boundMs }: z.output<typeof withinOpti
         .filter((recovery) => !delayed.includes(recovery))
         .map((recovery) =>
           tooLate(
-            `${recovery.isUnserved ? 'No write was acknowledged' : 'Full service'} after ${told(recovery, bound)}`,
+            `${recovery.isUnserved ? 'No write was acknowledged' : reached(recovery)} after ${told(recovery, bound)}`,
             {
               sinceMs: recovery.sinceMs,
               tookMs: recoveryTimeMs(recovery),
@@ -71,7 +72,7 @@ function judge(run: RecordedRun, { within: boundMs }: z.output<typeof withinOpti
         : [
             ...delayed.map(
               (recovery) =>
-                `Full service after ${told(recovery, bound)}, but drill took ${formatDuration(injectionMs(run, recovery))} of that time to inject the fault`,
+                `${reached(recovery)} after ${told(recovery, bound)}, but drill took ${formatDuration(injectionMs(run, recovery))} of that time to inject the fault`,
             ),
             ...unseen.map(
               ({ title }) =>
@@ -88,13 +89,9 @@ function judge(run: RecordedRun, { within: boundMs }: z.output<typeof withinOpti
           ],
     counts: { recoveries: recoveries.length, late: late.length },
     measurements: slowest(unseen.length > 0 ? [] : ended).flatMap((recovery) =>
-      measured(recovery, boundMs),
+      measured(run, recovery, boundMs),
     ),
-    held: ended
-      .map(
-        (recovery) => `${sentenceCase(serviceAfter(run, recovery))} after ${told(recovery, bound)}`,
-      )
-      .join('. '),
+    held: ended.map((recovery) => `${reached(recovery)} after ${told(recovery, bound)}`).join('. '),
   };
 }
 
@@ -117,8 +114,14 @@ function told(recovery: Recovery, limit?: string): string {
   return `${formatDuration(recoveryTimeMs(recovery))}${limit === undefined ? '' : ` (limit ${limit})`}: ${phases.join(', ')}`;
 }
 
-const measured = (recovery: Recovery, boundMs: number): Measurement[] => [
-  measurement('rto.full-service', 'RTO: full service', recoveryTimeMs(recovery), 'ms', boundMs),
+const measured = (run: RecordedRun, recovery: Recovery, boundMs: number): Measurement[] => [
+  measurement(
+    'rto.full-service',
+    `RTO: ${serviceAfter(run, recovery)}`,
+    recoveryTimeMs(recovery),
+    'ms',
+    boundMs,
+  ),
   ...recoveryParts(recovery).map(({ name, tookMs }) =>
     measurement(`rto.phase.${name.replaceAll(' ', '-')}`, `RTO: ${name}`, tookMs),
   ),

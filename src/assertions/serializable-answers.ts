@@ -38,6 +38,8 @@ function judge(
   const unanswered = new Map<string, IsolatedOperation[]>();
   /** Members whose last read could not be sent, and why. */
   const unsent = new Map<string, string>();
+  /** How long a read had waited when the cut ended. */
+  const waiting = new Map<string, number>();
   /** The member of each read that was excused. */
   const excused: string[] = [];
   const hindrances = faultsOf(run).filter(slowsTargets);
@@ -47,9 +49,8 @@ function judge(
   );
   for (const asked of operations) {
     const { member, invokedMs, returnedMs, request, outcome } = asked.operation;
-    const isPending = asked.ending === 'pending';
-    if (!isSerializableRead(request) || (isPending && asked.cut.endsMs - invokedMs < hangsAfterMs))
-      continue;
+    const [isPending, waitedMs] = [asked.ending === 'pending', asked.cut.endsMs - invokedMs];
+    if (!isSerializableRead(request) || (isPending && waitedMs < hangsAfterMs)) continue;
     const tookMs = returnedMs - invokedMs;
     if (outcome.status === 'never-sent') {
       if (Math.min(tookMs, returnedMs - asked.cut.injectedMs) >= timeoutMs)
@@ -78,10 +79,16 @@ function judge(
       excused.push(member);
       continue;
     }
+    if (isPending) {
+      waiting.set(member, Math.max(waiting.get(member) ?? 0, waitedMs));
+      continue;
+    }
     tries.set(member, (tries.get(member) ?? 0) + 1);
     if (isFailed) unanswered.set(member, [...(unanswered.get(member) ?? []), asked]);
   }
-  const untried = isolated.filter((member) => !tries.has(member) && !excused.includes(member));
+  const untried = isolated.filter(
+    (member) => !tries.has(member) && !waiting.has(member) && !excused.includes(member),
+  );
   const unjudged = isolated.filter((member) => !tries.has(member) && excused.includes(member));
   const silence = `No serializable read was tried on ${listed(untried)} while isolated`;
   const reads = [...tries.values()].reduce((sum, one) => sum + one, 0);
@@ -92,6 +99,10 @@ function judge(
       unjudged.length > 0 &&
         `No serializable read was answered by ${listed(unjudged)} while isolated, but ${excuse} may explain that`,
       ...unsent.values(),
+      ...[...waiting].map(
+        ([member, forMs]) =>
+          `A serializable read had waited ${formatDuration(forMs)} for ${member} when the cut ended`,
+      ),
     ],
     counts: { reads },
     held: `${amount(reads, 'serializable read')} answered by ${listed(isolated)} while isolated, ${excused.length === 0 ? 'none failed' : `and ${excused.length} failed, which ${excuse} may explain`}`,
@@ -122,8 +133,8 @@ function violationOf(
 ) {
   const first = failed.slice(0, 1).map(({ operation, position }) => {
     const { outcome, invokedMs } = operation;
-    const error = outcome.status === 'ok' ? 'no answer during the cut' : outcome.error.message;
-    return `${describeOperation(operation, position)}, sent at ${formatDuration(invokedMs)}: ${error}`;
+    const error = outcome.status === 'ok' ? '' : `: ${outcome.error.message}`;
+    return `${describeOperation(operation, position)}, sent at ${formatDuration(invokedMs)}${error}`;
   });
   return {
     message: `${failed.length} of ${amount(tries.get(member) ?? 0, 'serializable read')} failed on ${member} while isolated, first ${first.join('')}`,

@@ -34,7 +34,7 @@ test('fails if a serializable read is not answered', () => {
 });
 
 test.for([
-  [17_000, /^1 of 3 .*: no answer during the cut$/],
+  [17_000, /^A serializable read had waited 3 s for m1 when the cut ended$/],
   [17_001, /^2 serializable reads answered/],
 ] as const)('a read is sent at %i, and waits until the cut ends at 20 s', ([at, summary]) => {
   const operations = [...answered, read('k/1', 4, { at, tookMs: 4000 }, true)];

@@ -15,7 +15,7 @@ export function recoveriesSection({ recoveries }: ReportModel): Safe | null {
 const headings = ['Phase', 'Duration', 'Time since the loss'];
 
 const states = {
-  done: { tone: 'good', text: '✓ full service' },
+  done: { tone: 'good', text: '✓ service restored' },
   failed: { tone: 'bad', text: '✗ failed' },
   running: { tone: 'open', text: '? unfinished when the recording ended' },
   unseen: { tone: 'open', text: '? ended without a write' },
