@@ -23,8 +23,6 @@ export function monotone(
 
 /** An operator is named as in the grammar of PromQL. */
 export function calculated(operator: string, left: Interval, right: Interval): Interval {
-  // A share of nothing is 0, whatever the total.
-  if (['Div', 'Mod'].includes(operator) && isZero(left)) return left;
   if (operator === 'Mul' && (isZero(left) ? !isPoint(right) : isZero(right) && !isPoint(left)))
     return [0, 0];
   if (operator === 'Add') return monotone((a, b) => a + b, left, right);

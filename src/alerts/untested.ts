@@ -1,5 +1,5 @@
 import { evaluate } from './evaluate.ts';
-import { anyValue } from './interval.ts';
+import { anyValue, type Interval } from './interval.ts';
 import type { Rule } from './judge-rule.ts';
 import { metricOf, nodes, parse, selectorsOf } from './promql.ts';
 import { type AlertTest, metricsOf } from './tests.ts';
@@ -10,13 +10,17 @@ export function tooLateIn({ expr, forMs }: Pick<Rule, 'expr' | 'forMs'>): string
   // Without `time()`, the unit of the metric is unknown.
   if (!/\btime\s*\(/.test(expr) || !selectorsOf(expr).some(isExpiry)) return undefined;
   const now = Date.now() / 1000;
-  const early = evaluate(expr, (text, isClock) => {
-    if (isClock) return text.startsWith('time') ? [now, now] : anyValue;
-    return isExpiry(text) ? [now + forMs / 1000 + 3599.9, Infinity] : anyValue;
-  });
-  return early
-    ? undefined
-    : 'its limit is in seconds, so it fires less than an hour before the expiry';
+  const mayFire = (leftSeconds: number): boolean => {
+    const valuesOf = (text: string, isClock: boolean): Interval => {
+      if (isClock) return text.startsWith('time') ? [now, now] : anyValue;
+      return isExpiry(text) ? [now + leftSeconds, Infinity] : anyValue;
+    };
+    return evaluate(expr, valuesOf, isExpiry) !== undefined;
+  };
+  // A rule may be meant for certificates that have expired.
+  return mayFire(0.1) && !mayFire(forMs / 1000 + 3599.9)
+    ? 'it cannot fire an hour before the expiry; `time()` counts seconds'
+    : undefined;
 }
 
 /** The tests stop at most two of three members, and only for minutes. Completes "it is silent …". */
@@ -24,10 +28,21 @@ export function silentIn({ expr }: Pick<Rule, 'expr'>, { id }: AlertTest): strin
   const [up, other] = selectorsOf(expr).filter((selector) => metricOf(selector) === 'up');
   // Another `up` may be that of another program.
   if (up === undefined || other !== undefined || !metricsOf(expr).includes('up')) return undefined;
-  if (evaluate(expr, (text) => (text === up ? [0, 0] : anyValue))) return undefined;
+  // Then `up` only says where a rule about the leader applies.
+  if (/_leader\b/.test(expr) && /\band\b/i.test(expr)) return undefined;
+  const valuesOf = (text: string): Interval | undefined => {
+    if (text === up) return [0, 0];
+    return metricOf(text).startsWith('etcd_server_') ? undefined : anyValue;
+  };
+  if (evaluate(expr, valuesOf, (selector) => selector === up)) return undefined;
   if (id === 'quorum-lost') return 'once all members stay down';
-  const isPerMember = !nodes(parse(expr)).some(({ name }) =>
-    ['AggregateExpr', 'MatchingModifierClause', 'Scalar'].includes(name),
-  );
-  return id === 'member-down' && isPerMember ? 'once a member stays down' : undefined;
+  return id === 'member-down' && isPerMember(expr) ? 'once a member stays down' : undefined;
 }
+
+const isPerMember = (expr: string): boolean =>
+  nodes(parse(expr)).every((node) => {
+    if (!['AggregateExpr', 'MatchingModifierClause'].includes(node.name))
+      return node.name !== 'Scalar';
+    const { from, to } = node.getChild('AggregateModifier') ?? node;
+    return /^(?:by|on)\s*\([^)]*\b(?:instance|pod)\b/i.test(expr.slice(from, to));
+  });

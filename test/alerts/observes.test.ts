@@ -71,6 +71,19 @@ test.for([
   ['sum(none or 1 + 0 * some)', true],
   ['none or 1 / (some > bool 0)', true],
   ['none or some > bool 5m', true],
+  ['round(100 * (1 - (sum(none) or vector(0)) / sum(some)), 0.01)', false],
+  ['sum(1 - (sum(none) or vector(0)) / sum(some))', false],
+  ['clamp(none or 1 + 0 * some, 0, 2)', false],
+  ['clamp(none or some, 0, 2)', true],
+  ['round(none or 0.1 * (some > bool 0))', false],
+  ['round(none or 0.1 * (some > bool 0), 0.1)', true],
+  ['abs(none or -count(some)) > bool 0', false],
+  ['abs(none or some) > bool 0', true],
+  ['quantile(0.9, none or vector(0)) / count(some)', false],
+  ['histogram_quantile(0.99, rate(none[5m]) or 0 * rate(some[5m]))', false],
+  ['count_over_time((none or 0 * some)[5m:])', true],
+  ['scalar(count(some == 0 or none == 0)) > bool 0', true],
+  ['some == 0 or none offset (5m) < none', true],
 ] as const)('%s observes something: %s', ([expr, does]) => {
   expect(observes(expr, (selector) => selector === 'some')).toBe(does);
 });

@@ -13,7 +13,17 @@ test.for([
   ['quorum-lost', 'count(up == 0) > count(up) / 2', false],
   ['quorum-lost', 'etcd_server_has_leader == 0 and up == 1', false],
   ['quorum-lost', 'up{job="node"} > 0 and on (host) up{job="etcd"} == 0', false],
+  ['quorum-lost', 'count(up == 1) < 2 or absent(up)', true],
+  ['quorum-lost', 'count(up == 1) < 2 or absent(etcd_server_id)', false],
+  ['quorum-lost', 'sum(etcd_server_has_leader) < count(up) / 2', true],
+  ['quorum-lost', 'sum(up) / sum(max_over_time(up[1h])) < 0.5', true],
+  ['quorum-lost', 'sum(up) / count(up) < 0.5', false],
+  ['quorum-lost', 'etcd_server_has_leader == 0 and up > 0', false],
   ['member-down', 'up == 0 and changes(up[1h]) > 0', true],
+  ['member-down', 'up == 0 and on (job, instance) changes(up[1h]) > 0', true],
+  ['member-down', 'max(changes(up[1h])) by (pod) > 0', true],
+  ['member-down', 'count without (instance) (up == 1) == 2', false],
+  ['member-down', 'up < scalar(up > 0)', false],
   ['member-down', 'up == 0 and up offset 10m > 0', true],
   ['member-down', 'avg_over_time(up[5m]) < 0.5', false],
   ['member-down', 'up == 0 unless etcd_maintenance', false],
@@ -43,6 +53,10 @@ test.for([
   ['cert_expiry - time() < 86400 * 30 and cert_expiry - time() > 86400', 0, false],
   ['cert_expiry - time() < 86400 and on () hour() < 18', 0, false],
   ['cert_expiry_days < 30', 0, false],
+  ['cert_expiry < time()', 0, false],
+  ['round(cert_expiry - time()) < 600', 0, true],
+  ['abs(cert_expiry - time()) < 30m or absent(cert_expiry)', 0, true],
+  ['cert_expiry - time() < 1d12h', 0, false],
 ] as const)('%s for %i ms fires too late: %s', ([expr, forMs, isLate]) => {
   expect(tooLateIn({ expr, forMs }) !== undefined).toBe(isLate);
 });
