@@ -9,7 +9,9 @@ export const isServed = (outcome: Operation['outcome']): boolean =>
 
 export const isRefusal = ({ code }: { readonly code: number }): boolean => refusals.includes(code);
 
-export const isDenied = ({ code }: { readonly code: number }): boolean => code === 7;
+/** A client without credentials gets the code of an invalid argument. */
+export const isDenied = (error: { readonly code: number; readonly message: string }): boolean =>
+  error.code === 7 || error.message.includes('user name is empty');
 
 /** Whether a valid request exceeded the limit of etcd for its size or its number of operations. */
 export const isOverLimit = ({ message }: { readonly message: string }): boolean =>

@@ -119,6 +119,7 @@ test.each([
   [8, 'grpc: received message larger than max (2500008 vs. 2097152)', {}, 'inconclusive'],
   [3, 'etcdserver: request is too large', {}, 'inconclusive'],
   [7, 'etcdserver: permission denied', {}, 'inconclusive'],
+  [3, 'etcdserver: user name is empty', {}, 'inconclusive'],
   [7, 'etcdserver: permission denied', { user: 'drill-reader' }, 'held'],
 ])('with code %i, "%s" and %j, it is %s', (code, message, who, status) => {
   const refused = Array.from({ length: 50 }, (_, nth) => ({
