@@ -194,9 +194,18 @@ export const recoveryParts = ({ sinceMs, startMs, phases }: Recovery) => [
 /** From the start of the outage to the end. */
 export const recoveryTimeMs = ({ sinceMs, endMs }: Recovery): number => endMs - sinceMs;
 
+/** The observer may ask a member after the scenario did. */
+const viewedWithinMs = 2000;
+
 /** The scenario decides when a recovery ends, which may be before every member is back. */
 export function serviceAfter(run: RecordedRun, { endMs }: Recovery): string {
   const up = upAt(run, endMs);
-  const down = votersAt(run, endMs).filter((voter) => !up.has(voter));
+  const lacksLeader = (voter: string): boolean => {
+    const views = eventsOf(run, 'view').filter(({ member }) => member === voter);
+    const last = views.findLast(({ t }) => t <= endMs);
+    const next = views.filter(({ t }) => endMs < t && t <= endMs + viewedWithinMs);
+    return last !== undefined && [last, ...next].every(({ leader }) => leader === null);
+  };
+  const down = votersAt(run, endMs).filter((voter) => !up.has(voter) || lacksLeader(voter));
   return down.length === 0 ? 'full service' : `service without ${listed(down)}`;
 }

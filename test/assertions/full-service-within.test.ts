@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { fullServiceWithin } from '../../src/assertions/full-service-within.ts';
 import type { JournalEvent } from '../../src/record/journal/events.ts';
 import { recoveryEvents } from '../fixtures/recovery-events.ts';
-import { faultEvents, memberState, notOk, ok, put, runOf } from '../fixtures/run-builder.ts';
+import { faultEvents, memberState, notOk, ok, put, runOf, view } from '../fixtures/run-builder.ts';
 
 const judge = (events: readonly JournalEvent[]) => fullServiceWithin('3s').judge(runOf({ events }));
 const restored = recoveryEvents('restore', 10_000, [
@@ -33,6 +33,14 @@ describe('full service', () => {
   ] as const)('names a voter that is still down, if it is back at %i', ([backMs, summary]) => {
     const states = [memberState('m2', 'exited', 10_000), memberState('m2', 'running', backMs)];
     expect(judge([...restored, ...states]).summary).toMatch(summary);
+  });
+
+  test.for([
+    [14_800, /^Full service/],
+    [14_801, /^Service without m2/],
+  ] as const)('names a voter that runs, but has a leader only at %i', ([backMs, summary]) => {
+    const views = [view('m2', null, 2, 10_000), view('m2', 'm1', 2, backMs)];
+    expect(judge([...restored, ...views]).summary).toMatch(summary);
   });
 
   test('fails if it is too late, counted from the outage and not from the start of the recovery', () => {
