@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { newestIntactOf } from '../backup/take/newest-backup.ts';
+import { isReadable, newestIntactOf } from '../backup/take/newest-backup.ts';
 import { backupsIn } from '../backup/take/rotate.ts';
 import { machinesIn } from '../cluster/attached/machines.ts';
 import { BrokenCluster, ifBroken } from '../etcd/broken-cluster.ts';
@@ -95,13 +95,13 @@ async function read(given: Flags): Promise<ClusterState> {
     machineOf: await machinesIn(given.on, process.env),
   });
   const prefixes = voter && (await readPrefixes(voter));
-  const backupAt = await newestBackupOf(state, answering, given.backup ?? 'backups');
+  const backup = await newestBackupOf(state, answering, given.backup ?? 'backups');
   return {
     ...state,
     ...loginOf(given, process.env),
     ...(await readDowngrade(state, voter)),
     ...(prefixes && { prefixes }),
-    backupAt,
+    ...backup,
     ...(given.backup && { backupFolder: given.backup }),
   };
 }
@@ -118,7 +118,8 @@ async function newestBackupOf(
     askedMs: Date.now(),
     targets,
   });
-  return newest?.manifest.takenAt ?? null;
+  const isBackupUnread = newest !== undefined && !(await isReadable(newest.path));
+  return { backupAt: newest?.manifest.takenAt ?? null, ...(isBackupUnread && { isBackupUnread }) };
 }
 
 function save(path: string, state: ClusterState): void {

@@ -85,7 +85,7 @@ export async function withSubfolders(folder: string): Promise<string[]> {
   return [folder, ...(await Promise.all(inner)).flat()];
 }
 
-const isReadable = (path: string): Promise<boolean> =>
+export const isReadable = (path: string): Promise<boolean> =>
   access(path, constants.R_OK).then(
     () => true,
     () => false,

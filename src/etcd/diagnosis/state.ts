@@ -263,6 +263,7 @@ export const clusterState = z.object({
     .optional(),
   /** When the newest known backup was taken; null if there is none. */
   backupAt: z.string().nullable().optional(),
+  isBackupUnread: z.literal(true).optional(),
   /** The folder of the backups, if one was named. */
   backupFolder: z.string().optional(),
   /** What commands need besides an endpoint: the names of files with certificates, and of the user. */

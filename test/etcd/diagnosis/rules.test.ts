@@ -12,6 +12,7 @@ import { firstRoom } from '../../../src/etcd/diagnosis/next-compaction.ts';
 import { bridges } from '../../../src/etcd/diagnosis/peer-links.ts';
 import { retentionOf } from '../../../src/etcd/diagnosis/retention.ts';
 import { leaderChanges } from '../../../src/etcd/diagnosis/rules/leader-changes.ts';
+import { backup as backupRule } from '../../../src/etcd/diagnosis/rules/backup.ts';
 import { freeSpace } from '../../../src/etcd/diagnosis/free-space.ts';
 import { growth } from '../../../src/etcd/diagnosis/rules/growth.ts';
 import { uncheckedFacts } from '../../../src/etcd/upgrade/unchecked.ts';
@@ -4431,4 +4432,10 @@ test('does not wait for a fourth voter if the other three all differ', () => {
   ];
   const [found] = diagnose({ ...healthy, listed: undefined, members }, ['different-data']).findings;
   expect(found?.remedy).toContain('Save the data of each');
+});
+
+test('a backup that the user may not read is not checked', () => {
+  expect(backupRule({ ...healthy, isBackupUnread: true })).toEqual({
+    unseen: expect.stringContaining('this user may not read it'),
+  });
 });

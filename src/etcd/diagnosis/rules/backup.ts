@@ -26,5 +26,7 @@ export const backup: Rule = (state) => {
           },
         ],
     `the newest backup is of ${backupAt}`,
+    state.isBackupUnread === true &&
+      'whether the newest backup is intact, because this user may not read it',
   );
 };
