@@ -28,13 +28,16 @@ export function silentIn({ expr }: Pick<Rule, 'expr'>, { id }: AlertTest): strin
   const [up, other] = selectorsOf(expr).filter((selector) => metricOf(selector) === 'up');
   // Another `up` may be that of another program.
   if (up === undefined || other !== undefined || !metricsOf(expr).includes('up')) return undefined;
-  // Then `up` only says where a rule about the leader applies.
-  if (/_leader\b/.test(expr) && /\band\b/i.test(expr)) return undefined;
-  const valuesOf = (text: string): Interval | undefined => {
-    if (text === up) return [0, 0];
-    return metricOf(text).startsWith('etcd_server_') ? undefined : anyValue;
+  const mayFire = (ofEtcd?: Interval): boolean => {
+    const valuesOf = (text: string): Interval | undefined => {
+      if (text === up) return [0, 0];
+      return metricOf(text).startsWith('etcd_server_') ? ofEtcd : anyValue;
+    };
+    return evaluate(expr, valuesOf, (selector) => selector === up) !== undefined;
   };
-  if (evaluate(expr, valuesOf, (selector) => selector === up)) return undefined;
+  // As in `etcd_server_has_leader == 0 and up > 0`, where `up` only says for which members the rule is.
+  const isGuard = /_leader\b/.test(expr) && /\band\b/i.test(expr) && !mayFire(anyValue);
+  if (isGuard || mayFire()) return undefined;
   if (id === 'quorum-lost') return 'once all members stay down';
   return id === 'member-down' && isPerMember(expr) ? 'once a member stays down' : undefined;
 }

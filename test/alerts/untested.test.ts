@@ -18,6 +18,7 @@ test.for([
   ['quorum-lost', 'sum(etcd_server_has_leader) < count(up) / 2', true],
   ['quorum-lost', 'sum(up) / sum(max_over_time(up[1h])) < 0.5', true],
   ['quorum-lost', 'sum(up) / count(up) < 0.5', false],
+  ['quorum-lost', 'sum(up) < 2 and max(etcd_server_has_leader) == 0', true],
   ['quorum-lost', 'etcd_server_has_leader == 0 and up > 0', false],
   ['member-down', 'up == 0 and changes(up[1h]) > 0', true],
   ['member-down', 'up == 0 and on (job, instance) changes(up[1h]) > 0', true],
