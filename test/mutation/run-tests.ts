@@ -6,7 +6,7 @@ import { createVitest, type TestSpecification } from 'vitest/node';
 
 /** Runs the unit tests that import a file, again and again in one process. */
 export interface RelatedTests extends AsyncDisposable {
-  /** Its own, those beside it, then the others: the first notices most, and is fast. Each names the test files that fail with what the file contains. */
+  /** Its own, those beside it, then the others: the first notices most, and is fast. Each names the first test file that fails with what the file contains. */
   readonly groups: readonly (() => Promise<string[]>)[];
 }
 
@@ -18,7 +18,7 @@ const loopsAfterMs = 120_000;
 export async function relatedTests(file: string): Promise<RelatedTests> {
   const vitest = await createVitest(
     'test',
-    { project: ['unit'], watch: false, related: [resolve(file)] },
+    { project: ['unit'], watch: false, bail: 1, related: [resolve(file)] },
     {},
     { stdout: nowhere, stderr: nowhere },
   );
@@ -40,11 +40,21 @@ export async function relatedTests(file: string): Promise<RelatedTests> {
       ...unhandledErrors.map((error) => inspect(error)),
     ];
   };
+  /** A file that noticed one defect is likely to notice the next. */
+  const untilFailure = async (some: TestSpecification[]): Promise<string[]> => {
+    for (const [index, one] of some.entries()) {
+      const failed = await failing([one]);
+      if (failed.length === 0) continue;
+      some.unshift(...some.splice(index, 1));
+      return failed;
+    }
+    return [];
+  };
   return {
     groups: [0, 1, 2]
       .map((distance) => related.filter((each) => distanceOf(each) === distance))
       .filter(({ length }) => length > 0)
-      .map((some) => () => failing(some)),
+      .map((some) => () => untilFailure(some)),
     [Symbol.asyncDispose]: () => vitest.close(),
   };
 }

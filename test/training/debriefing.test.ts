@@ -393,3 +393,11 @@ test('a command is blamed for an outage among the pauses of the exercise', () =>
   const found = detours({ ...debriefing, commands, lost: [], outages }, 5000);
   expect(found.map(({ cost }) => cost)).toEqual(['no writes for 1 min']);
 });
+
+test('a command counts as the diagnosis until the moment of the repair', () => {
+  const commands = [{ text: 'member start m1', t: 5000, terminal: 'a' }];
+  expect([5000, 4999].map((fixedMs) => diagnosedMs({ commands, fixedMs }))).toEqual([
+    5000,
+    undefined,
+  ]);
+});
