@@ -109,8 +109,8 @@ function mapsIn(content: string): Map<string, string>[] {
       depth = Number(token === '{');
       continue;
     }
-    // A tag such as `#inst` belongs to the next value.
-    if (depth === 1 && token !== '}' && !token.startsWith('#')) maps.at(-1)?.push(token);
+    // A tag such as `#inst` belongs to the next value, but `##Inf` is one.
+    if (depth === 1 && token !== '}' && !/^#(?!#)/.test(token)) maps.at(-1)?.push(token);
     depth += Number('([{'.includes(token)) - Number(')]}'.includes(token));
   }
   return maps.map(

@@ -95,3 +95,9 @@ test('the proof shows the end of a long value', () => {
     proof: expect.stringMatching(/read 61 characters ending in x+z at 0/),
   });
 });
+
+test('a number such as `##Inf` hides no operation', () => {
+  const lineOf = (type: string) =>
+    `{:rate ##Inf, :process 1, :type :${type}, :f :get, :key "a", :value "b"}`;
+  expect(parseJepsenKv(`${lineOf('invoke')}\n${lineOf('ok')}\n`)).toHaveLength(1);
+});
