@@ -91,3 +91,8 @@ test('a valid value does not mend an invalid one before it', () => {
     'gets other flags than it runs with (`--initial-cluster-state`)',
   ]);
 });
+
+test('a replaced number is valid before 1, which could also be a switch', () => {
+  const flags = [...now.flags, '--max-snapshots=1'];
+  expect(changes(['--max-snapshots=5', ...flags], { now: { ...now, flags } })).toEqual([]);
+});
