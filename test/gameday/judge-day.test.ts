@@ -188,3 +188,16 @@ test('a break that a gap may explain is told as a break, and ends with the next 
     broken: [{ fromMs: 5 }],
   });
 });
+
+test('a span within another one does not replace it, even if they end together', () => {
+  const outer = { fromMs: 1, toMs: 6, why: 'outer' };
+  expect(united([outer, { fromMs: 3, toMs: 6, why: 'inner' }])).toEqual([outer]);
+});
+
+test.for([{ fromMs: 0, toMs: 5 }, { fromMs: 5 }])('%j is only a part of the day', (missing) => {
+  const { reason } = judgeDay(
+    { stages: [], hypothesis: [{ ...part, missing: [missing] }] },
+    undefined,
+  );
+  expect(reason).toContain('had no data for a while');
+});
