@@ -33,7 +33,7 @@ describe('a recovery', () => {
 
   test('is in the headline, with its longest phases', () => {
     expect(reportModel(run).headline).toContain(
-      'full service was back after 2.31 s (elect 1.2 s, restore 800 ms, until it began 200 ms)',
+      'service without m1 was back after 2.31 s (elect 1.2 s, restore 800 ms, until it began 200 ms)',
     );
   });
 
@@ -83,10 +83,15 @@ describe('a recovery', () => {
 test('names each recovery if there are several', () => {
   const later = recoveryEvents('restore', 10_000, [['restore', 10_000, 11_000]]);
   const { headline } = reportModel(withEvents(restore('force'), later));
-  expect(headline).toContain('full service was back after 2.31 s with “force” (');
-  expect(headline).toContain('full service was back after 1 s with “restore” (restore 1 s)');
+  expect(headline).toContain('service without m1 was back after 2.31 s with “force” (');
+  expect(headline).toContain('service without m1 was back after 1 s with “restore” (restore 1 s)');
 });
 
 test('omits the section without a recovery', () => {
   expect(renderReport(partitionRun())).not.toContain('<h2>Recovery</h2>');
+});
+
+test('is full service only if no member is cut off any more', () => {
+  const healed = recoveryEvents('restore', 29_000, [['restore', 29_000, 30_000]]);
+  expect(reportModel(withEvents(healed)).headline).toContain('full service was back after 1 s');
 });
