@@ -213,3 +213,10 @@ describe('a recovery that ends without waiting for a write', () => {
     expect(judged(later).status).toBe('held');
   });
 });
+
+test('a late recovery and its figure name a voter that is down', () => {
+  const run = runOf({ events: [...restored, memberState('m2', 'exited', 10_000)] });
+  const { summary, measurements } = fullServiceWithin('2s').judge(run);
+  expect(summary).toMatch(/^Service without m2 after 2.8 s \(limit 2 s\)/);
+  expect(measurements[0]?.label).toBe('RTO: service without m2');
+});

@@ -332,3 +332,21 @@ test('a compaction that outlasts the load is no silence', () => {
     summary: '600 of 600 requests served',
   });
 });
+
+test('serializable reads do not show that a member is back', () => {
+  const few = requests(() => false).filter(({ member, invokedMs }) => !isDown(member, invokedMs));
+  const local = Array.from({ length: 30 }, (_, nth) =>
+    read('k', 2, { at: 12_000 + 100 * nth, member: 'm3' }, true),
+  );
+  const restart = [memberState('m3', 'killed', 12_000), memberState('m3', 'running', 12_050)];
+  expect(judged([...few, ...local], ...restart).summary).toContain('m3 was not seen to serve');
+});
+
+test('a compaction from before the step holds no client', () => {
+  const slow = notOk(
+    'unknown',
+    { kind: 'compact', revision: 5 },
+    { at: 9990, tookMs: 3000, member: 'm3' },
+  );
+  expect(judged([slow, ...without('m3', 13_000)]).status).toBe('held');
+});

@@ -216,3 +216,11 @@ test.for([
   const operations = [...answered, notOk('unknown', request, { at: 12_500, tookMs: 100 })];
   expect(judge(runOf({ events: [...events, ...fault, exit], operations })).status).toBe(status);
 });
+
+test('a member whose only read waits until the heal was tried', () => {
+  const operations = [read('k/1', 4, { at: 11_000, tookMs: 10_000 }, true)];
+  expect(judge(runOf({ events, operations }))).toMatchObject({
+    status: 'inconclusive',
+    summary: 'A serializable read had waited 9 s for m1 when the cut ended',
+  });
+});
