@@ -1,6 +1,7 @@
 import type { AlertSpan, RuleActivity, Setup } from '../facts/alerts.ts';
 import { setups } from '../facts/alerts.ts';
 import { formatDuration } from '../lib/duration.ts';
+import { type Outage, silentIn } from './lasting-outage.ts';
 import { keptLabels, partsOf, rangesOf } from './promql.ts';
 import type { FileRule } from './read-rules.ts';
 import {
@@ -19,7 +20,7 @@ import {
 } from './reasons.ts';
 import { neighbour } from './setups.ts';
 import { type AlertTest, alertTests, metricsOf, mustBeSilent, testsThatMove } from './tests.ts';
-import { silentIn, tooLateIn } from './untested.ts';
+import { tooLateIn } from './too-late.ts';
 
 interface During {
   readonly startMs: number;
@@ -38,6 +39,7 @@ export interface RuleTest {
   /** Why Prometheus could not evaluate the rule. */
   readonly errors?: readonly { readonly setup: Setup; readonly reason: string }[];
   readonly values: RunValues;
+  readonly silentOutages?: readonly Outage[] | undefined;
   /** When a leader was elected. */
   readonly electionsMs: readonly number[];
   /** Each second in which this machine or the Docker host stalled: then a healthy cluster looks slow. */
@@ -202,12 +204,13 @@ function mustFire(rule: Rule, one: RuleTest, wrong: During, all: readonly RuleTe
       state: 'part',
       text: `${text}, but ${unmet} of its ${conditions.length} conditions was never true`,
     };
-  const [unreadable, when] = [usual.unreadable ?? pods.unreadable, silentIn(rule, test)];
+  const unreadable = usual.unreadable ?? pods.unreadable;
   if (unreadable !== undefined)
     return { state: 'part', text: `${text}, but the template of its \`${unreadable}\` fails` };
-  if (when !== undefined) return { state: 'part', text: `${text}, but it is silent ${when}` };
-  // A series that drill lacks may silence it elsewhere.
-  const why = missingIn(rule, all) ?? unratedIn(rule) ?? tooLateIn(rule);
+  // A series that drill lacks may change what it does elsewhere.
+  const [missing, when] = [missingIn(rule, all), silentIn(rule.expr, test, one.silentOutages)];
+  if (when && !missing) return { state: 'part', text: `${text}, but it is silent ${when}` };
+  const why = missing ?? unratedIn(rule) ?? tooLateIn(rule);
   return { state: why === undefined ? 'right' : 'open', text, why };
 }
 
@@ -291,8 +294,6 @@ function falseAlarm(rule: Rule, one: RuleTest, { startMs }: AlertSpan, text: str
 
 const isFiring = ({ state }: AlertSpan): boolean => state === 'firing';
 
-const recentMs = 5 * 60_000;
-
 /** Whether the machine stalled often or long while the alert was pending, or shortly before. */
 const stalled = ({ stallsMs }: RuleTest, firedMs: number, { forMs }: Rule): boolean =>
-  stallsMs.filter((t) => t < firedMs && t > firedMs - forMs - recentMs).length >= 3;
+  stallsMs.filter((t) => t < firedMs && t > firedMs - forMs - 5 * 60_000).length >= 3;

@@ -5,6 +5,7 @@ import { exitCode, messageOf } from '../lib/errors.ts';
 import { eventually, sleep } from '../lib/wait.ts';
 import { asJson, type JournalEvent } from '../record/journal/events.ts';
 import { warmUpMs } from './hold.ts';
+import { silentOutages, watchesUp } from './lasting-outage.ts';
 import {
   type AlertRule,
   alertRules,
@@ -262,6 +263,16 @@ async function recordValues(
     if (!least || !most) continue; // a number, or an expression that is only valid within another one
     const points = pointsOf(least[0] ?? [], most[0] ?? [], originSeconds);
     note('alert-values', { expr, type: types[expr], points });
+  }
+  // A subquery sees nothing until its first step.
+  const settled = { from: Math.min(to, from + everySeconds), to, step };
+  for (const { expr, group, index } of alerts.filter((rule) => watchesUp(rule.expr))) {
+    const silent = await silentOutages(url, expr, settled).catch((error: unknown) => {
+      const reason = `when asked about a lasting outage, ${messageOf(error)}`;
+      note('alert-error', { rule: `${group}#${index}`, setup: 'hosts', reason });
+      return [];
+    });
+    note('alert-outages', { expr, silent });
   }
 }
 

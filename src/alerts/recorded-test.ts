@@ -4,6 +4,7 @@ import { stallsOf } from '../facts/stalled.ts';
 import { stepsOf } from '../facts/steps.ts';
 import { observed, eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
 import type { Rule, RuleTest } from './judge-rule.ts';
+import { watchesUp } from './lasting-outage.ts';
 import { everySeconds, noticedWithinMs, type UnmatchedLabels, unmatchedLabels } from './setups.ts';
 import type { AlertTest } from './tests.ts';
 
@@ -39,6 +40,9 @@ export function recordedTest(
   // Nobody knows what alerts did while Prometheus gave no answer, and without any value, it had died.
   const isKnown = observed(journal, 'alerts-unknown').length === 0 && told.length > 0;
   if (activity.length === 0 || !isComplete || !isKnown) return [];
+  const outages = observed(journal, 'alert-outages').find(({ expr }) => expr === rule.expr);
+  // An earlier version of drill did not ask.
+  if (!outages && test.moves?.test('up') && watchesUp(rule.expr)) return [];
   // In its first evaluation, a rule may miss what another group records.
   const settledMs = (observed(journal, 'alert-rule')[0]?.t ?? 0) + 2.5 * everySeconds * 1000;
   const values = told.filter(({ points }) => points.length > 0);
@@ -56,6 +60,7 @@ export function recordedTest(
         activity.some((each) => each.rule === error.rule),
       ),
       values: new Map(values.map((each) => [each.expr, each])),
+      silentOutages: outages?.silent,
       electionsMs: eventsOf(journal, 'elected').map(({ t }) => t),
       stallsMs: stallsOf(journal).flatMap(({ fromMs, toMs }) =>
         toMs - fromMs >= leastStallMs

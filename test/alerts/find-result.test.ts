@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { findResult } from '../../src/alerts/find-result.ts';
+import { recordedTest } from '../../src/alerts/recorded-test.ts';
 import { alertTests } from '../../src/alerts/tests.ts';
 import type { JournalEvent } from '../../src/record/journal/events.ts';
 import { runOf } from '../fixtures/run-builder.ts';
@@ -33,6 +34,12 @@ const value: JournalEvent = {
   t: 9950,
   name: 'alert-values',
   data: { expr: 'up', points: [[5000, 1, 1]] },
+};
+
+const outages: JournalEvent = {
+  ...value,
+  name: 'alert-outages',
+  data: { expr: rule.expr, silent: ['none'] },
 };
 
 const save = (name: string, ...events: JournalEvent[]): string =>
@@ -95,7 +102,8 @@ const toldOf = (data: object): JournalEvent => ({ ...told, data: { rule: 'etcd#0
 // With `--only`, a run evaluates all rules, but its fault lasts only as long as the chosen ones need.
 test('a test whose fault was too short for a rule is repeated', async () => {
   const memberDown = alertTests[0]!;
-  const run = saveIn(join(folder, memberDown.id, '1'), [told, clear, end('done'), value]);
+  const events = [told, clear, end('done'), value];
+  const run = saveIn(join(folder, memberDown.id, '1'), [...events, outages]);
   const journal = join(run, 'journal.jsonl');
   const text = readFileSync(journal, 'utf8');
   const foundWith = (hold: number) => {
@@ -104,6 +112,15 @@ test('a test whose fault was too short for a rule is repeated', async () => {
   };
   expect(await foundWith(360_000)).toBeDefined();
   expect(await foundWith(120_000)).toBeUndefined();
+});
+
+test('a test in which nobody asked about lasting outages is repeated', () => {
+  const found = (...more: JournalEvent[]) => {
+    const journal = runOf({ events: [told, clear, end('done'), value, ...more] });
+    return recordedTest({ test: alertTests[0]!, run: '1', journal }, rule);
+  };
+  expect(found(outages)).toMatchObject([{ silentOutages: ['none'] }]);
+  expect(found({ ...outages, data: { expr: 'up < 1', silent: [] } })).toEqual([]);
 });
 
 test('a test that ran with other parameters is repeated', async () => {

@@ -160,6 +160,8 @@ const schemas = {
     setup: z.enum(['hosts', 'pods']),
     reason: z.string(),
   }),
+  /** With how many members down for good an expression would have no result. */
+  'alert-outages': z.object({ expr: z.string(), silent: z.array(z.enum(['none', 'one', 'all'])) }),
   'alert-rule': z.object({
     rule: z.string(),
     name: z.string(),

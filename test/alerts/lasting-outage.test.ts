@@ -1,0 +1,48 @@
+import { expect, test } from 'vitest';
+import {
+  down,
+  firing,
+  minute,
+  silentTests,
+  tested,
+  valuesOf,
+  worst,
+} from '../fixtures/alert-tests.ts';
+
+const spans = [firing(2 * minute, 12 * minute)];
+
+test.for([
+  ['warning', 'up == 0', ['none', 'one'], 'once a member stays down'],
+  ['warning', 'up == 0', ['none', 'all'], undefined],
+  ['critical', 'sum(up) < 2', ['none', 'one', 'all'], 'once all members stay down'],
+  ['critical', 'sum(up) < 2', ['none', 'one'], undefined],
+  [
+    'critical',
+    'sum(etcd_server_has_leader) < count(up) / 2',
+    ['all'],
+    'once all members stay down',
+  ],
+  ['critical', 'sum(up) < 2 and time() > 0', ['all'], 'once all members stay down'],
+  [
+    'critical',
+    'sum(up) < 2 and min(etcd_server_has_leader) < 1',
+    ['none', 'all'],
+    'once all members stay down',
+  ],
+  ['critical', 'etcd_server_has_leader == 0 and up > 0', ['all'], undefined],
+] as const)('a %s rule %s that is silent with %j down', ([severity, expr, silentOutages, when]) => {
+  const rule = { ...down, expr, severity };
+  const others = severity === 'critical' ? [tested('member-down', rule, [])] : [];
+  const id = severity === 'critical' ? 'quorum-lost' : 'member-down';
+  const fired = tested(id, rule, spans, { silentOutages });
+  const found = worst(rule, fired, ...others, ...silentTests(rule));
+  expect(found?.state).toBe(when ? 'part' : 'right');
+  expect(found?.text.split(', but it is silent ')[1]).toBe(when);
+});
+
+test('a series that drill lacks may make a rule fire in a lasting outage', () => {
+  const rule = { ...down, expr: 'changes(up[1h]) > 0 or node_down' };
+  const values = valuesOf(rule, 1, /^node_down$/);
+  const fired = tested('member-down', rule, spans, { silentOutages: ['one'], values });
+  expect(worst(rule, fired, ...silentTests(rule))?.state).toBe('open');
+});
