@@ -19,7 +19,7 @@ type ForeignResult = { readonly operations: number } & (
 
 /** Judges the text of a history without revisions. */
 export function judgeForeign(format: ForeignFormat, log: string, budget: Budget): ForeignResult {
-  const text = stripVTControlCharacters(log);
+  const text = stripVTControlCharacters(log).replaceAll(/\r\n?/g, '\n');
   if (format === 'jepsen-kv') return search(parseJepsenKv(text), keyValue, budget);
   const operations = parseJepsenRegister(text);
   const result = search(operations, register, budget);
@@ -63,15 +63,17 @@ function search<Call>(
  */
 export function parseJepsenKv(text: string): SearchOperation<KeyValueCall>[] {
   const lineOf = (content: string, at: number): Line | undefined => {
-    const maps = mapsIn(content).filter((map) => /^\d+$/.test(map.get(':process') ?? ''));
+    const maps = mapsIn(content).filter(
+      (map) => /^\d+$/.test(map.get(':process') ?? '') || isKvCall(map),
+    );
     const [map] = maps;
     if (map === undefined && /^[\s,]*:process \d/.test(content))
       throw new DrillError(
         `line ${at + 1} of the history continues an operation, but each must be on one line: print them with \`prn\`, not \`pprint\`.`,
       );
     if (map === undefined) return undefined;
+    const client = clientOf(map.get(':process'), at);
     const field = (name: string, form: RegExp) => form.exec(map.get(name) ?? '')?.[1];
-    const client = Number(map.get(':process'));
     const type = field(':type', /^:(invoke|ok|fail|info)$/);
     const name = field(':f', /^:(\S+)$/) ?? '';
     const key = field(':key', quoted);
@@ -95,6 +97,16 @@ export function parseJepsenKv(text: string): SearchOperation<KeyValueCall>[] {
   const example =
     'a `jepsen-kv` history has lines like `{:process 0, :type :invoke, :f :get, :key "0", :value nil}`';
   return operationsIn(text, lineOf, callOf, example);
+}
+
+const isKvCall = (map: Map<string, string>): boolean =>
+  /^:(?:invoke|ok) :(?:get|put|append)$/.test(`${map.get(':type')} ${map.get(':f')}`);
+
+function clientOf(process = '', at: number): number {
+  if (/^\d+$/.test(process)) return Number(process);
+  throw new DrillError(
+    `line ${at + 1} of the history needs a number as its process, received \`${process}\`. Number the clients.`,
+  );
 }
 
 const quoted = /^"(.*)"$/s;
@@ -121,7 +133,7 @@ function mapsIn(content: string): Map<string, string>[] {
 
 /** On the console, in `jepsen.log` or in `history.txt`. */
 const registerLine =
-  /(?:^\s*|jepsen\.(?:util|print)(?: -|:)? )(\d+)\s+:(invoke|ok|fail|info)\s+:([\w-]+)\s+(.*)$/;
+  /(?:^\s*|jepsen\.(?:util|print)(?: -|:)? )(\d+|\S+(?=\s+:ok\s+:(?:read|write|cas)\s))\s+:(invoke|ok|fail|info)\s+:([\w-]+)\s+(.*)$/;
 
 /**
  * Jepsen's log of one register, with fields separated by tabs. A read that failed or was lost says nothing, and a write
@@ -135,7 +147,7 @@ export function parseJepsenRegister(text: string): SearchOperation<RegisterCall>
     // An error may follow the value, even that of an answer. In EDN a comma is white space.
     const bare = value
       .trim()
-      .replace(/\t.*|\s+:[\w-]+$/, '')
+      .replace(/\t.*|\s+(?::[\w-]+$|[[{]:.*)/, '')
       .replace(/^\[[\s,]*([^\s,]+)[\s,]+([^\s,]+?)[\s,]*\]$/, '[$1 $2]');
     if (!isOnOneRegister(type, name, bare))
       throw new DrillError(
@@ -143,7 +155,7 @@ export function parseJepsenRegister(text: string): SearchOperation<RegisterCall>
       );
     const isLost = value.includes(':timed-out');
     return {
-      client: Number(client),
+      client: clientOf(client, at),
       type: isLost ? 'info' : type,
       name,
       key: '',

@@ -101,3 +101,10 @@ test('a number such as `##Inf` hides no operation', () => {
     `{:rate ##Inf, :process 1, :type :${type}, :f :get, :key "a", :value "b"}`;
   expect(parseJepsenKv(`${lineOf('invoke')}\n${lineOf('ok')}\n`)).toHaveLength(1);
 });
+
+test.for([':process "c1", ', ''])('refuses an operation with "%s" as its process', (process) => {
+  const named = `{${process}:type :ok, :f :get, :key "0", :value "y"}`;
+  expect(() => parseJepsenKv([...written, named].join('\n'))).toThrow(
+    'line 4 of the history needs a number as its process',
+  );
+});

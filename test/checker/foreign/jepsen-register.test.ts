@@ -187,3 +187,20 @@ test.for([
   const written = ['0 :invoke :write 1', '0 :ok :write 1'];
   expect(judge(...written, '0 :invoke :cas [1 2]', `0 :fail :cas ${end}`).state).toBe(state);
 });
+
+test('refuses a process with a name, whose operations would be missing', () => {
+  const read = ['"c1" :invoke :read nil', '"c1" :ok :read 2'];
+  expect(() => judge('0 :invoke :write 1', '0 :ok :write 1', ...read)).toThrow(
+    'line 4 of the history needs a number as its process, received `"c1"`',
+  );
+});
+
+test.for(['[:slow "n1"]', '{:node "n1"}'])('the error %s is no part of a value', (error) => {
+  const read = ['0 :invoke :read nil', `0 :ok :read 1 ${error}`];
+  expect(judge('0 :invoke :write 1', '0 :ok :write 1', ...read).state).toBe('legal');
+});
+
+test('a carriage return ends a line', () => {
+  const text = `${line(0, 'invoke', 'read', 'nil')}\r${line(0, 'ok', 'read', '1')}\r`;
+  expect(judgeForeign('jepsen-register', text, ampleBudget()).state).toBe('illegal');
+});
