@@ -87,7 +87,12 @@ export const figureKinds: readonly FigureKind[] = [
     ...time,
     of: measured(/^rto\..*\.after-heal$/),
   },
-  { name: 'restore', label: 'Time to full service', ...time, of: measured(/^rto\.full-service$/) },
+  {
+    name: 'restore',
+    label: 'Time to restore service',
+    ...time,
+    of: measured(/^rto\.full-service$/),
+  },
   {
     name: 'throughput',
     label: 'Keys written per second',
