@@ -12,7 +12,7 @@ import { otherStops } from './evidence/other-stops.ts';
 import { leaderAfter, settlesWithinMs } from './evidence/phase-leader.ts';
 import { withoutCrashes } from './evidence/without-quorum.ts';
 import { type Defragmentation, defragmentations } from './evidence/defragmentations.ts';
-import { isCompaction, isServed } from '../facts/is-served.ts';
+import { isCompaction, isServed, whyRejected } from '../facts/is-served.ts';
 import { isOutOfSpace } from '../facts/write-gaps.ts';
 
 const options = z.strictObject({ others: durationOption });
@@ -50,6 +50,8 @@ interface Answers {
 interface Asked extends Answers {
   /** The longest time that one had already waited when the defragmentation began. */
   waitedMs: number;
+  /** Why settings or permissions rejected requests, which takes no time. */
+  readonly rejected: string[];
   /** Those sent after the first write that was acknowledged in time. Earlier slowness does not explain them. */
   sincePrompt?: Answers & { readonly fromMs: number };
 }
@@ -137,6 +139,11 @@ function judge(run: RecordedRun, { others: boundMs }: z.output<typeof options>):
           cause !== undefined &&
           `${member} served badly while ${done.member} was defragmented, but ${cause}`,
       ),
+      ...members.map(
+        ({ rejected = [], requests = 0 }) =>
+          rejected.length > requests / 100 &&
+          `The cluster does not allow this load: ${rejected[0]}`,
+      ),
       ...busy.map(({ done, member }) => `${member} was defragmented together with ${done.member}`),
       ...unasked.map(
         ({ done, member, requests, unsent }) =>
@@ -222,8 +229,16 @@ function askedDuring(
     );
     for (const { done, byMember } of met) {
       const untilMs = done.member === member ? returnedMs : Math.min(returnedMs, ownMs);
-      const asked = byMember.get(member) ?? { requests: 0, refused: 0, tookMs: 0, waitedMs: 0 };
+      const asked = byMember.get(member) ?? {
+        requests: 0,
+        refused: 0,
+        tookMs: 0,
+        waitedMs: 0,
+        rejected: [],
+      };
       byMember.set(member, asked);
+      const why = whyRejected(operation);
+      if (why !== undefined) asked.rejected.push(why);
       const { sincePrompt } = asked;
       const tallies =
         sincePrompt && sincePrompt.fromMs <= invokedMs ? [asked, sincePrompt] : [asked];

@@ -22,7 +22,7 @@ import {
   withOnly,
 } from './evidence/silences.ts';
 import { withoutCrashes } from './evidence/without-quorum.ts';
-import { isCompaction, isServed } from '../facts/is-served.ts';
+import { isCompaction, isServed, whyRejected } from '../facts/is-served.ts';
 import { readingAll } from './evidence/unreadable.ts';
 
 /** Fewer requests have no meaningful p99. */
@@ -126,6 +126,14 @@ function judge(run: RecordedRun, { by: boundMs }: z.output<typeof options>): Fin
               `${amount(unsent, 'request')} to other members could not be sent during the trouble on ${member} ${atTime(fromMs)}`,
             ],
       ),
+      ...told.map(({ member, fromMs, toMs }) => {
+        const all = asked(run, member, fromMs, toMs);
+        const rejected = all.flatMap((each) => whyRejected(each) ?? []);
+        return (
+          rejected.length > all.length / 100 &&
+          `The cluster does not allow this load: ${rejected[0]}`
+        );
+      }),
       ...told.map((each) => {
         const unasked = each.requests < fewest || each.isBroken ? [] : unaskedOf(run, each);
         return (

@@ -96,6 +96,17 @@ describe('defragments-alone', () => {
     put('k', 20 + nth, { at: 3100, member }),
   ]);
 
+  test('learns nothing from requests that are rejected for lack of credentials', () => {
+    const error = { code: 3, message: 'etcdserver: user name is empty' };
+    const operations = asked.map(({ request, invokedMs: at, member }) =>
+      notOk('failed', request, { at, member }, error),
+    );
+    expect(judge(runOf({ events, operations }))).toMatchObject({
+      status: 'inconclusive',
+      summary: 'The cluster does not allow this load: etcdserver: user name is empty',
+    });
+  });
+
   test('does not blame a defragmentation for a long compaction', () => {
     const slow = notOk(
       'unknown',

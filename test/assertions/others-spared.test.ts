@@ -405,3 +405,17 @@ test('a long compaction does not show that a member answers', () => {
     summary: expect.stringMatching(/m2/),
   });
 });
+
+test.for([
+  [2, 'held'],
+  [3, 'inconclusive'],
+] as const)(
+  'with %i of 200 requests rejected for lack of credentials, it is %s',
+  ([count, status]) => {
+    const error = { code: 3, message: 'etcdserver: user name is empty' };
+    const during = answers(5000, 5).map((each, nth) =>
+      nth < count ? notOk('failed', each.request, { at: each.invokedMs }, error) : each,
+    );
+    expect(judged(...answers(1000, 5), ...during).status).toBe(status);
+  },
+);
