@@ -277,6 +277,11 @@ test.for([
   expect(found?.match(/no way in/)?.[0] ?? found).toBe(problem);
 });
 
+test('a learner may be the bridge of a fault', async () => {
+  const stage = { fault: 'partition', target: 'l1', set: { shape: 'bridge' } };
+  expect(await problemOfStrike(stage, cluster(3))).toBeUndefined();
+});
+
 test('a longer election timeout allows a longer delay', async () => {
   const stage = { fault: 'delay', target: 'all', set: { delay: '2s' } };
   expect(await problemOfStrike(stage, { ...cluster(3), electionMs: 5000 })).toBeUndefined();
