@@ -63,16 +63,15 @@ function search<Call>(
  */
 export function parseJepsenKv(text: string): SearchOperation<KeyValueCall>[] {
   const lineOf = (content: string, at: number): Line | undefined => {
-    const maps = mapsIn(content).filter(
-      (map) => /^\d+$/.test(map.get(':process') ?? '') || isKvCall(map),
-    );
+    const maps = mapsIn(content).filter((map) => hasClient(map) || isKvCall(map));
     const [map] = maps;
     if (map === undefined && /^[\s,]*:process \d/.test(content))
       throw new DrillError(
         `line ${at + 1} of the history continues an operation, but each must be on one line: print them with \`prn\`, not \`pprint\`.`,
       );
     if (map === undefined) return undefined;
-    const client = clientOf(map.get(':process'), at);
+    if (!hasClient(map)) throw withoutClient(content, at);
+    const client = Number(map.get(':process'));
     const field = (name: string, form: RegExp) => form.exec(map.get(name) ?? '')?.[1];
     const type = field(':type', /^:(invoke|ok|fail|info)$/);
     const name = field(':f', /^:(\S+)$/) ?? '';
@@ -102,20 +101,36 @@ export function parseJepsenKv(text: string): SearchOperation<KeyValueCall>[] {
 const isKvCall = (map: Map<string, string>): boolean =>
   /^:(?:invoke|ok) :(?:get|put|append)$/.test(`${map.get(':type')} ${map.get(':f')}`);
 
-function clientOf(process = '', at: number): number {
-  if (/^\d+$/.test(process)) return Number(process);
-  throw new DrillError(
-    `line ${at + 1} of the history needs a number as its process, received \`${process}\`. Number the clients.`,
+const hasClient = (map: Map<string, string>): boolean => /^\d+$/.test(map.get(':process') ?? '');
+
+const withoutClient = (content: string, at: number): DrillError =>
+  new DrillError(
+    `line ${at + 1} of the history needs a number as its process, in the place where Jepsen writes it; received \`${content.trim().slice(0, 200)}\`.`,
   );
-}
 
 const quoted = /^"(.*)"$/s;
+
+const ednToken = /"(?:[^"\\]|\\.)*"|[()[\]{}]|[^\s,"()[\]{}]+/g;
+const nesting = (token: string): number =>
+  Number('([{'.includes(token)) - Number(')]}'.includes(token));
+
+/** An error may follow a whole value, even that of an answer. */
+function withoutError(text: string): string {
+  let depth = 0;
+  for (const { 0: token, index } of text.matchAll(ednToken)) {
+    depth += nesting(token);
+    const end = index + token.length;
+    if (depth === 0 && !token.startsWith('#') && /^\s+[:"[{]/.test(text.slice(end)))
+      return text.slice(0, end);
+  }
+  return text;
+}
 
 /** The outermost EDN maps that begin in a line, with the text of each value; of a nested one, only its bracket. */
 function mapsIn(content: string): Map<string, string>[] {
   const maps: string[][] = [];
   let depth = 0;
-  for (const [token] of content.matchAll(/"(?:[^"\\]|\\.)*"|[()[\]{}]|[^\s,"()[\]{}]+/g)) {
+  for (const [token] of content.matchAll(ednToken)) {
     if (depth === 0) {
       if (token === '{') maps.push([]);
       depth = Number(token === '{');
@@ -123,7 +138,7 @@ function mapsIn(content: string): Map<string, string>[] {
     }
     // A tag such as `#inst` belongs to the next value, but `##Inf` is one.
     if (depth === 1 && token !== '}' && !/^#(?!#)/.test(token)) maps.at(-1)?.push(token);
-    depth += Number('([{'.includes(token)) - Number(')]}'.includes(token));
+    depth += nesting(token);
   }
   return maps.map(
     (tokens) =>
@@ -133,7 +148,9 @@ function mapsIn(content: string): Map<string, string>[] {
 
 /** On the console, in `jepsen.log` or in `history.txt`. */
 const registerLine =
-  /(?:^\s*|jepsen\.(?:util|print)(?: -|:)? )(\d+|\S+(?=\s+:ok\s+:(?:read|write|cas)\s))\s+:(invoke|ok|fail|info)\s+:([\w-]+)\s+(.*)$/;
+  /(?:^\s*|jepsen\.(?:util|print)(?: -|:)? )(\d+)\s+:(invoke|ok|fail|info)\s+:([\w-]+)\s+(.*)$/;
+
+const registerCall = /(?<!:nemesis\s*)\s:(?:invoke|ok|fail|info)\s+:(?:read|write|cas)\s/;
 
 /**
  * Jepsen's log of one register, with fields separated by tabs. A read that failed or was lost says nothing, and a write
@@ -143,19 +160,20 @@ const registerLine =
 export function parseJepsenRegister(text: string): SearchOperation<RegisterCall>[] {
   const lineOf = (content: string, at: number): Line | undefined => {
     const [, client, type, name, value = ''] = registerLine.exec(content) ?? [];
+    if (type === undefined && registerCall.test(content)) throw withoutClient(content, at);
     if (type === undefined || name === undefined) return undefined;
-    // An error may follow the value, even that of an answer. In EDN a comma is white space.
-    const bare = value
-      .trim()
-      .replace(/\t.*|\s+(?::[\w-]+$|[[{]:.*)/, '')
-      .replace(/^\[[\s,]*([^\s,]+)[\s,]+([^\s,]+?)[\s,]*\]$/, '[$1 $2]');
+    // In EDN a comma is white space.
+    const bare = withoutError(value.trim().replace(/\t.*/, '')).replace(
+      /^\[[\s,]*([^\s,]+)[\s,]+([^\s,]+?)[\s,]*\]$/,
+      '[$1 $2]',
+    );
     if (!isOnOneRegister(type, name, bare))
       throw new DrillError(
         `line ${at + 1} of the history is not an operation on a single register: expected \`:read nil\`, \`:write 1\` or \`:cas [1 2]\`, received \`${content.trim()}\`. ${text.endsWith(`\n${content}`) ? 'The file ends within this line: if it was cut off, remove the line. Otherwise split' : 'Split'} a history of several registers into one file for each.`,
       );
     const isLost = value.includes(':timed-out');
     return {
-      client: clientOf(client, at),
+      client: Number(client),
       type: isLost ? 'info' : type,
       name,
       key: '',

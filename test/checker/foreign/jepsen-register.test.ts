@@ -188,16 +188,33 @@ test.for([
   expect(judge(...written, '0 :invoke :cas [1 2]', `0 :fail :cas ${end}`).state).toBe(state);
 });
 
-test('refuses a process with a name, whose operations would be missing', () => {
-  const read = ['"c1" :invoke :read nil', '"c1" :ok :read 2'];
-  expect(() => judge('0 :invoke :write 1', '0 :ok :write 1', ...read)).toThrow(
-    'line 4 of the history needs a number as its process, received `"c1"`',
+test.for(['"client 1"', '[:c 1]', 'c1'])(
+  'refuses %s as a process, whose operations would be missing',
+  (name) => {
+    expect(() => judge('0 :invoke :write 1', '0 :ok :write 1', `${name} :invoke :write 2`)).toThrow(
+      'line 3 of the history needs a number as its process',
+    );
+  },
+);
+
+test('leaves out what the nemesis does', () => {
+  expect(judge(':nemesis  :info :write nil', '0 :invoke :read nil', '0 :ok :read nil').state).toBe(
+    'legal',
   );
 });
 
-test.for(['[:slow "n1"]', '{:node "n1"}'])('the error %s is no part of a value', (error) => {
-  const read = ['0 :invoke :read nil', `0 :ok :read 1 ${error}`];
-  expect(judge('0 :invoke :write 1', '0 :ok :write 1', ...read).state).toBe('legal');
+test.for([
+  ['1', '1 [:slow "n1"]', 'legal'],
+  ['1', '1 {:node "n1"}', 'legal'],
+  ['1', '1 "slow"', 'legal'],
+  ['1', '1 :net/slow', 'legal'],
+  ['{:v {:n 1}}', '{:v {:n 1}} :slow', 'legal'],
+  ['{:v {:n 1}}', '{:v {:n 99}}', 'illegal'],
+  ['"x [:a]"', '"x [:b]"', 'illegal'],
+  ['#uuid "a"', '#uuid "b"', 'illegal'],
+] as const)('after a write of %s, a read of %s is %s', ([value, read, state]) => {
+  const written = [`0 :invoke :write ${value}`, `0 :ok :write ${value}`];
+  expect(judge(...written, '0 :invoke :read nil', `0 :ok :read ${read}`).state).toBe(state);
 });
 
 test('a carriage return ends a line', () => {
