@@ -1,29 +1,38 @@
 import type { Observed } from '../record/journal/recorded-run.ts';
-import { queryRange } from './prometheus.ts';
+import { queryBy, queryRange } from './prometheus.ts';
 import { metricOf, parse, selectorsIn } from './promql.ts';
+import { narrowed } from './recording-rule.ts';
 import { everySeconds } from './setups.ts';
 import { type AlertTest, metricsOf } from './tests.ts';
 
-/** How many members are down. */
 export type Outage = Observed<'alert-outages'>['silent'][number];
 
-const membersDown: Record<Outage, number> = { none: 0, one: 1, all: 1000 };
+/** How many members have an `up` of 0, and how many have no other series. `only-up` shows what `up` alone does. */
+const outages: readonly (readonly [Outage, down: number, gone: number])[] = [
+  ['none', 0, 0],
+  ['one', 1, 1],
+  ['two', 2, 2],
+  ['all', Infinity, Infinity],
+  ['only-up', Infinity, 0],
+];
 
 export const watchesUp = (expr: string): boolean => metricsOf(expr).includes('up');
 
 /**
  * The tests stop at most two of three members, and only for minutes. This asks a Prometheus that saw a test in which
- * outages a rule would stay silent if they had always lasted.
+ * outages a rule would stay silent if they had always lasted. The members with the most failed scrapes go first.
  */
 export async function silentOutages(
   prometheus: string,
   expr: string,
   range: Parameters<typeof queryRange>[2],
 ): Promise<Outage[]> {
+  const shares = await queryBy('instance', prometheus, 'avg_over_time(up[7d])');
+  const members = [...shares].toSorted(([, a], [, b]) => a - b).map(([instance]) => instance);
   const silent: Outage[] = [];
-  for (const outage of ['none', 'one', 'all'] as const) {
-    const series = await queryRange(prometheus, during(outage, expr), range);
-    if (series.length === 0) silent.push(outage);
+  for (const [outage, down, gone] of outages) {
+    const asked = during(expr, members.slice(0, down), members.slice(0, gone));
+    if ((await queryRange(prometheus, asked, range)).length === 0) silent.push(outage);
   }
   return silent;
 }
@@ -32,24 +41,30 @@ export async function silentOutages(
 const modifiers =
   /^(?:\s*\[([^\]:]*)\]|(?:\s*(?:offset\s+-?\w+|@\s*(?:[\d.]+|(?:start|end)\s*\(\s*\))))*)/i;
 
-/** The expression as if the members with the most failed scrapes had never been up, and the others never down. */
-function during(outage: Outage, expr: string): string {
-  const ever = (selector: string): string => `(${selector}[7d] @ end())`;
-  const butDown = `unless on (instance) bottomk(${membersDown[outage]}, avg_over_time${ever('up')})`;
+/** The expression as if `up` had never changed. */
+function during(whole: string, down: readonly string[], gone: readonly string[]): string {
+  // The definition of a recorded series cannot have an offset.
+  const expr = whole.replaceAll(/\)\s*offset\s+-?\w+/gi, ')');
   return selectorsIn(parse(expr)).reduceRight((text, { from, to }) => {
-    const selector = text.slice(from, to);
+    const [before, selector, rest] = [text.slice(0, from), text.slice(from, to), text.slice(to)];
     const metric = metricOf(selector);
-    if (!/^(?:up$|(?:etcd|grpc|process|go|os)_)/.test(metric)) return text;
-    const [after = '', range] = modifiers.exec(text.slice(to)) ?? [];
-    const target = `max_over_time${ever(selector)}`;
-    const series =
-      metric === 'up'
-        ? `(${target} ${butDown} or 0 * ${target})`
-        : `(${selector}${range ? '' : after} ${butDown})`;
-    const steps = range ? `[${range}:${everySeconds}s]` : '';
-    return `${text.slice(0, from)}${series}${steps}${text.slice(to + after.length)}`;
+    if (/^(?:etcd|grpc|process|go|os)_/.test(metric))
+      return before + without(selector, gone) + rest;
+    if (metric !== 'up') return text;
+    const [after = '', range] = modifiers.exec(rest) ?? [];
+    // After `group_left`, bare parentheses would be a list of labels.
+    const up = `abs(${always(without(selector, down))} or 0 * ${always(selector)})`;
+    return before + up + (range ? `[${range}:${everySeconds}s]` : '') + rest.slice(after.length);
   }, expr);
 }
+
+const always = (selector: string): string => `max_over_time(${selector}[7d] @ end())`;
+
+const without = (selector: string, instances: readonly string[]): string =>
+  narrowed(
+    selector,
+    instances.map((value) => ({ metric: '', label: 'instance', operator: '!=', value })),
+  );
 
 /** Completes "it is silent …", for a rule that fired in this test. */
 export function silentIn(
@@ -58,7 +73,9 @@ export function silentIn(
   silent: readonly Outage[] = [],
 ): string | undefined {
   // As in `etcd_server_has_leader == 0 and up > 0`, where `up` only says for which members the rule is.
-  if (/_leader\b/.test(expr) && /\band\b/i.test(expr) && !silent.includes('none')) return undefined;
-  if (id === 'quorum-lost' && silent.includes('all')) return 'once all members stay down';
-  return id === 'member-down' && silent.includes('one') ? 'once a member stays down' : undefined;
+  const isGuard = /\band\b/i.test(expr) && silent.includes('only-up') && !silent.includes('none');
+  if (id === 'member-down') return silent.includes('one') ? 'once a member stays down' : undefined;
+  if (id !== 'quorum-lost') return undefined;
+  if (silent.includes('two')) return 'once two of three members stay down';
+  return silent.includes('all') && !isGuard ? 'once all members stay down' : undefined;
 }

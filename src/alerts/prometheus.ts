@@ -76,17 +76,17 @@ export async function query(prometheus: string, promql: string, at?: number): Pr
   };
 }
 
-const jobsAnswer = z.object({
+const seriesAnswer = z.object({
   data: z.object({
-    result: z.array(z.object({ metric: z.object({ job: z.string().default('') }), value: sample })),
+    result: z.array(z.object({ metric: z.record(z.string(), z.string()), value: sample })),
   }),
 });
 
-/** The values of a query that is aggregated `by (job)`. */
-export async function queryByJob(prometheus: string, promql: string): Promise<Map<string, number>> {
+/** The values of a query whose series differ in this label. */
+export async function queryBy(label: string, prometheus: string, promql: string) {
   const path = `api/v1/query?query=${encodeURIComponent(promql)}`;
-  const { result } = jobsAnswer.parse(await get(prometheus, path)).data;
-  return new Map(result.map(({ metric, value: [, text] }) => [metric.job, numberOf(text)]));
+  const { result } = seriesAnswer.parse(await get(prometheus, path)).data;
+  return new Map(result.map(({ metric, value }) => [metric[label] ?? '', numberOf(value[1])]));
 }
 
 const rangeAnswer = z.object({

@@ -39,13 +39,14 @@ export function expanded(expr: string, recorded: readonly RecordingRule[]): stri
     const others = recorded.filter(({ record }) => record !== name);
     // The range of a metric becomes a subquery: `x[5m]` → `(sum(up))[5m:]`.
     const rest = text.slice(selector.to).replace(/^(\s*\[[^\]:]*)\]/, '$1:]');
-    text = `${text.slice(0, selector.from)}(${expanded(definition, others)})${rest}`;
+    const before = text.slice(0, selector.from).replace(/\bgroup_(?:left|right)\s+$/i, '$&() ');
+    text = `${before}(${expanded(definition, others)})${rest}`;
   }
   return text;
 }
 
 /** Adds conditions to every selector. */
-function narrowed(expr: string, matchers: readonly Matcher[]): string {
+export function narrowed(expr: string, matchers: readonly Matcher[]): string {
   if (matchers.length === 0) return expr;
   const added = matchers.map(matcherText).join(', ');
   return selectorsIn(parse(expr)).reduceRight((text, selector) => {

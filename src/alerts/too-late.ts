@@ -5,7 +5,7 @@ import { metricOf, selectorsOf } from './promql.ts';
 
 /** The certificates of the test last only minutes, so a limit in the wrong unit fires there, too. */
 export function tooLateIn(rule: Pick<Rule, 'expr' | 'forMs'>): string | undefined {
-  const expr = rule.expr.replaceAll(/\btimestamp\s*\([^()]*\)/g, 'time()');
+  const expr = rule.expr.replaceAll(/\btimestamp\s*\((?:[^(){}]|\{[^}]*\})*\)/g, 'time()');
   const isExpiry = (selector: string): boolean => /cert\w*expir/.test(metricOf(selector));
   // Without `time()`, the unit of the metric is unknown.
   if (!/\btime\s*\(/.test(expr) || !selectorsOf(expr).some(isExpiry)) return undefined;

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { get, query, queryByJob, queryRange } from '../alerts/prometheus.ts';
+import { get, query, queryBy, queryRange } from '../alerts/prometheus.ts';
 import { startedAt, twice } from './alert-rules.ts';
 import type { ScrapeGap } from './scrape-gap.ts';
 
@@ -96,7 +96,7 @@ async function targetsOf(
       (selector) => `count by (job) (last_over_time(${selector}[1h]))`,
     );
     const promql = `count by (job) (up) and on (job) (${had.join(' or ')})`;
-    return [...(await queryByJob(prometheus, promql)).keys()];
+    return [...(await queryBy('job', prometheus, promql)).keys()];
   };
   const jobs = await twice(ask).catch(() => []);
   return jobs.length === 0 ? ['up'] : jobs.map(upOf);

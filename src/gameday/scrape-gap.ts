@@ -1,5 +1,5 @@
 import { matcherText } from '../alerts/matcher.ts';
-import { query, queryByJob, queryRange, type Recorded } from '../alerts/prometheus.ts';
+import { query, queryBy, queryRange, type Recorded } from '../alerts/prometheus.ts';
 import { matchersOf, metricOf, rangesOf, selectorsOf } from '../alerts/promql.ts';
 import { rulesBehind } from '../alerts/recording-rule.ts';
 import { messageOf } from '../lib/errors.ts';
@@ -217,11 +217,11 @@ async function gapOf(
   const gaps: ScrapeGap[] = [];
   // If no job is left at either end, the targets have left the discovery.
   const gone = `count by (job) (last_over_time(up[${seconds + 300}s])) and on (job) ${had} unless on (job) up`;
-  const present = await queryByJob(prometheus, targets);
-  const old = present.size > 0 ? present : await queryByJob(prometheus, gone);
+  const present = await queryBy('job', prometheus, targets);
+  const old = present.size > 0 ? present : await queryBy('job', prometheus, gone);
   // The range may begin before the first scrape.
   const added = `count by (job) (up) and on (job) ${had}`;
-  for (const jobs of groupsOf(old.size > 0 ? old : await queryByJob(prometheus, added))) {
+  for (const jobs of groupsOf(old.size > 0 ? old : await queryBy('job', prometheus, added))) {
     const names = jobs.map((job) => JSON.stringify(job));
     const ups = names.map((name) => `up{job=${name}}`);
     const up = ups.join(' or ');

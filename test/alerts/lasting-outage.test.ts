@@ -11,25 +11,19 @@ import {
 
 const spans = [firing(2 * minute, 12 * minute)];
 
+const all = 'once all members stay down';
+const guarded = 'etcd_server_has_leader == 0 and up > 0';
+
 test.for([
   ['warning', 'up == 0', ['none', 'one'], 'once a member stays down'],
-  ['warning', 'up == 0', ['none', 'all'], undefined],
-  ['critical', 'sum(up) < 2', ['none', 'one', 'all'], 'once all members stay down'],
+  ['warning', 'up == 0', ['none', 'two', 'all'], undefined],
+  ['critical', 'sum(up) < 2', ['none', 'one', 'all'], all],
+  ['critical', 'sum(up) < 2', ['two'], 'once two of three members stay down'],
   ['critical', 'sum(up) < 2', ['none', 'one'], undefined],
-  [
-    'critical',
-    'sum(etcd_server_has_leader) < count(up) / 2',
-    ['all'],
-    'once all members stay down',
-  ],
-  ['critical', 'sum(up) < 2 and time() > 0', ['all'], 'once all members stay down'],
-  [
-    'critical',
-    'sum(up) < 2 and min(etcd_server_has_leader) < 1',
-    ['none', 'all'],
-    'once all members stay down',
-  ],
-  ['critical', 'etcd_server_has_leader == 0 and up > 0', ['all'], undefined],
+  ['critical', 'sum(etcd_server_has_leader) < sum(up)', ['all', 'only-up'], all],
+  ['critical', guarded, ['all'], all],
+  ['critical', guarded, ['none', 'all', 'only-up'], all],
+  ['critical', guarded, ['all', 'only-up'], undefined],
 ] as const)('a %s rule %s that is silent with %j down', ([severity, expr, silentOutages, when]) => {
   const rule = { ...down, expr, severity };
   const others = severity === 'critical' ? [tested('member-down', rule, [])] : [];

@@ -15,7 +15,7 @@ test.for([
   ['cert_expiry < time()', 0, false],
   ['round(cert_expiry - time()) < 600', 0, true],
   ['abs(cert_expiry - time()) < 30m or absent(cert_expiry)', 0, true],
-  ['cert_expiry - timestamp(cert_expiry) < 30', 0, true],
+  ['cert_expiry - timestamp(cert_expiry{job=~"(a|b)"}) < 30', 0, true],
   ['cert_expiry - timestamp(cert_expiry) < 30d', 0, false],
   ['cert_expiry - time() < 1d12h', 0, false],
 ] as const)('%s for %i ms fires too late: %s', ([expr, forMs, isLate]) => {

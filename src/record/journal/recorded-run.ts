@@ -161,7 +161,10 @@ const schemas = {
     reason: z.string(),
   }),
   /** With how many members down for good an expression would have no result. */
-  'alert-outages': z.object({ expr: z.string(), silent: z.array(z.enum(['none', 'one', 'all'])) }),
+  'alert-outages': z.object({
+    expr: z.string(),
+    silent: z.array(z.enum(['none', 'one', 'two', 'all', 'only-up'])),
+  }),
   'alert-rule': z.object({
     rule: z.string(),
     name: z.string(),
