@@ -8,8 +8,9 @@ import type { JournalEventOf } from '../record/journal/events.ts';
 import { readRun } from '../record/journal/read.ts';
 import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
 import { holdMs } from './hold.ts';
-import { type Rule, stillFires, testsFor } from './judge-rule.ts';
+import { type Rule, testsFor } from './judge-rule.ts';
 import { recordedTest } from './recorded-test.ts';
+import { stillFires } from './spans.ts';
 import type { AlertTest } from './tests.ts';
 
 export interface TestResult {

@@ -18,14 +18,9 @@ import {
   whatItSaw,
   withoutQuota,
 } from './reasons.ts';
-import { neighbour } from './setups.ts';
+import { type During, firingIn, isFiring, isOwn, soonMs, wasActive } from './spans.ts';
 import { type AlertTest, alertTests, metricsOf, mustBeSilent, testsThatMove } from './tests.ts';
 import { tooLateIn } from './too-late.ts';
-
-interface During {
-  readonly startMs: number;
-  readonly endMs: number;
-}
 
 /** What a rule did in one test. */
 export interface RuleTest {
@@ -83,7 +78,10 @@ export function judgeRule(rule: Rule, tests: readonly RuleTest[]): readonly Rule
     ];
   const findings = tests.flatMap((one): RuleResult[] => {
     const isMoved = moving.includes(one.test);
-    if (!isMoved && !mustBeSilent(one.test, metrics, rule.severity)) return [];
+    if (!isMoved && !mustBeSilent(one.test, metrics, rule.severity)) {
+      const { state, why } = withError({ state: 'right', text: '' }, one);
+      return why ? [{ state, text: `while ${one.test.during}: ${why}`, run: one.run }] : [];
+    }
     if (one.test.moves && one.wrong === undefined)
       return [
         {
@@ -137,9 +135,6 @@ const worseFault = ({ expr }: Pick<Rule, 'expr'>, { id }: AlertTest): AlertTest 
   id === 'member-down' && /\b(?:sum|count|avg|max)\b/i.test(expr)
     ? alertTests.find((test) => test.id === 'quorum-lost')
     : undefined;
-
-/** An alert that is pending so soon after a fault is its effect. */
-const soonMs = 60_000;
 
 const joined = (...reasons: readonly (string | undefined)[]): string =>
   reasons.filter((reason) => reason !== undefined).join('; ');
@@ -210,33 +205,18 @@ function mustFire(rule: Rule, one: RuleTest, wrong: During, all: readonly RuleTe
   // A series that drill lacks may change what it does elsewhere.
   const [missing, when] = [missingIn(rule, all), silentIn(rule.expr, test, one.silentOutages)];
   if (when && !missing) return { state: 'part', text: `${text}, but it is silent ${when}` };
+  if (one.activity.some(({ spans }) => spans.some((span) => isFiring(span) && !isOwn(span))))
+    return { state: 'open', text: `${text}, but also for a healthy second cluster`, why: mixesUp };
   const why = missing ?? unratedIn(rule) ?? tooLateIn(rule);
-  return { state: why === undefined ? 'right' : 'open', text, why };
+  if (why !== undefined) return { state: 'open', text, why };
+  const needsMember = test.id === 'quorum-lost' && one.silentOutages?.includes('all');
+  return {
+    state: 'right',
+    text: needsMember ? `${text}; all members down need another rule` : text,
+  };
 }
 
 const mixesUp = 'it may mix up clusters that differ only in `cluster`';
-
-const firingIn = ({ activity }: RuleTest, setup: Setup): AlertSpan[] =>
-  activity
-    .flatMap((each) => (each.setup === setup ? each.spans.filter(isOwn) : []))
-    .filter(isFiring);
-
-/** Whether the alert had not cleared when the run ended. */
-export const stillFires = (one: RuleTest): boolean =>
-  firingIn(one, 'hosts').some(({ endMs }) => endMs === Infinity);
-
-/** The neighbour is healthy, so its alerts have nothing to do with the fault. */
-const isOwn = ({ labels }: AlertSpan): boolean => labels['cluster'] !== neighbour;
-
-const wasActive = (
-  { activity }: RuleTest,
-  setup: Setup,
-  wrong: During,
-  slackMs = soonMs,
-): boolean =>
-  activity
-    .flatMap((each) => (each.setup === setup ? each.spans.filter(isOwn) : []))
-    .some(({ startMs, endMs }) => startMs < wrong.endMs + slackMs && endMs > wrong.startMs);
 
 /** Between the first sign of a fault and its record in the journal. */
 const recordedWithinMs = 10_000;
@@ -291,8 +271,6 @@ function falseAlarm(rule: Rule, one: RuleTest, { startMs }: AlertSpan, text: str
   const why = joined(whatItSaw(rule, values, true), doubt) || undefined;
   return { state: doubt === undefined ? 'wrong' : 'open', text, why };
 }
-
-const isFiring = ({ state }: AlertSpan): boolean => state === 'firing';
 
 /** Whether the machine stalled often or long while the alert was pending, or shortly before. */
 const stalled = ({ stallsMs }: RuleTest, firedMs: number, { forMs }: Rule): boolean =>

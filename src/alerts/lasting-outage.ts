@@ -1,6 +1,6 @@
 import type { Observed } from '../record/journal/recorded-run.ts';
 import { queryBy, queryRange } from './prometheus.ts';
-import { metricOf, parse, selectorsIn } from './promql.ts';
+import { groupedBy, metricOf, parse, selectorsIn } from './promql.ts';
 import { narrowed } from './recording-rule.ts';
 import { everySeconds } from './setups.ts';
 import { type AlertTest, metricsOf } from './tests.ts';
@@ -16,7 +16,8 @@ const outages: readonly (readonly [Outage, down: number, gone: number])[] = [
   ['only-up', Infinity, 0],
 ];
 
-export const watchesUp = (expr: string): boolean => metricsOf(expr).includes('up');
+export const watchesMembers = (expr: string): boolean =>
+  metricsOf(expr).some((name) => name === 'up' || name === 'etcd_server_has_leader');
 
 /**
  * The tests stop at most two of three members, and only for minutes. This asks a Prometheus that saw a test in which
@@ -77,5 +78,9 @@ export function silentIn(
   if (id === 'member-down') return silent.includes('one') ? 'once a member stays down' : undefined;
   if (id !== 'quorum-lost') return undefined;
   if (silent.includes('two')) return 'once two of three members stay down';
-  return silent.includes('all') && !isGuard ? 'once all members stay down' : undefined;
+  const isAboutAll =
+    (metricsOf(expr).includes('up') && !isGuard) ||
+    (/\b(?:sum|count|avg|max)\b/i.test(expr) &&
+      !groupedBy(expr).some((label) => /^(?:instance|pod)$/.test(label)));
+  return silent.includes('all') && isAboutAll ? 'once all members stay down' : undefined;
 }

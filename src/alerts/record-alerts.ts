@@ -5,7 +5,7 @@ import { exitCode, messageOf } from '../lib/errors.ts';
 import { eventually, sleep } from '../lib/wait.ts';
 import { asJson, type JournalEvent } from '../record/journal/events.ts';
 import { warmUpMs } from './hold.ts';
-import { silentOutages, watchesUp } from './lasting-outage.ts';
+import { silentOutages, watchesMembers } from './lasting-outage.ts';
 import {
   type AlertRule,
   alertRules,
@@ -266,7 +266,7 @@ async function recordValues(
   }
   // A subquery sees nothing until its first step.
   const settled = { from: Math.min(to, from + everySeconds), to, step };
-  for (const { expr, group, index } of alerts.filter((rule) => watchesUp(rule.expr))) {
+  for (const { expr, group, index } of alerts.filter((rule) => watchesMembers(rule.expr))) {
     const silent = await silentOutages(url, expr, settled).catch((error: unknown) => {
       const reason = `when asked about a lasting outage, ${messageOf(error)}`;
       note('alert-error', { rule: `${group}#${index}`, setup: 'hosts', reason });

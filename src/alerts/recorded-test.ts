@@ -4,7 +4,7 @@ import { stallsOf } from '../facts/stalled.ts';
 import { stepsOf } from '../facts/steps.ts';
 import { observed, eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
 import type { Rule, RuleTest } from './judge-rule.ts';
-import { watchesUp } from './lasting-outage.ts';
+import { watchesMembers } from './lasting-outage.ts';
 import { everySeconds, noticedWithinMs, type UnmatchedLabels, unmatchedLabels } from './setups.ts';
 import type { AlertTest } from './tests.ts';
 
@@ -42,7 +42,7 @@ export function recordedTest(
   if (activity.length === 0 || !isComplete || !isKnown) return [];
   const outages = observed(journal, 'alert-outages').find(({ expr }) => expr === rule.expr);
   // An earlier version of drill did not ask.
-  if (!outages && test.moves?.test('up') && watchesUp(rule.expr)) return [];
+  if (!outages && test.moves?.test('up') && watchesMembers(rule.expr)) return [];
   // In its first evaluation, a rule may miss what another group records.
   const settledMs = (observed(journal, 'alert-rule')[0]?.t ?? 0) + 2.5 * everySeconds * 1000;
   const values = told.filter(({ points }) => points.length > 0);

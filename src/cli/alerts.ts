@@ -1,6 +1,8 @@
 import { availableParallelism } from 'node:os';
 import { join, relative, resolve } from 'node:path';
+import { connectEngine } from '../docker/connect-engine.ts';
 import { defaultEtcdVersion } from '../docker/images/etcd-versions.ts';
+import { printSteps } from '../docker/setup/print-steps.ts';
 import { findResult } from '../alerts/find-result.ts';
 import { holdMs, lookbackMs } from '../alerts/hold.ts';
 import { type RuleResult, judgeRule, type Rule, testsFor } from '../alerts/judge-rule.ts';
@@ -14,6 +16,7 @@ import { DrillError, exitCode, gravestCode } from '../lib/errors.ts';
 import { nearest } from '../lib/parameters.ts';
 import { defaultReporterFlags } from '../report/formats/create.ts';
 import { runCell } from '../run/run-cell.ts';
+import { alertsPlan } from './alerts-plan.ts';
 import { command } from './command.ts';
 import { flag } from './flag.ts';
 import type { FlagTable, FlagValues } from './flags.ts';
@@ -49,7 +52,8 @@ export default command({
     4: 'A run could not remove a fault or container',
   },
   run: async (flags) => {
-    const rules = chosen(readRules(flags.file).alerts, flags.only);
+    const file = readRules(flags.file);
+    const rules = chosen(file.alerts, flags.only);
     const tests = alertTests.filter((test) => rules.some((rule) => testsFor(rule).includes(test)));
     const folder =
       flags.resume === undefined
@@ -63,6 +67,14 @@ export default command({
       );
     const earlier = await findAll();
     const missing = tests.filter((_, index) => earlier[index] === undefined);
+    // No run would show that Prometheus refuses the file as it is now.
+    if (missing.length === 0 && tests.length > 0)
+      await alertsPlan(
+        file,
+        flags,
+        await connectEngine({ env: process.env }),
+        printSteps(process.stderr),
+      );
     const codes = missing.length > 0 ? await runAll(missing, rules, flags, folder) : [];
     if (codes.includes(exitCode.interrupted)) return gravestCode(codes);
     const results = (await findAll()).flatMap((result) => result ?? []);

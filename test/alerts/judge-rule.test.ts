@@ -333,3 +333,24 @@ test.each([
   const one = tested('certificates', rule, [firing(100_000, 145_000)], { wrong });
   expect(judgeRule(rule, [one, ...silentTests(rule)])[0]?.state).toBe(state);
 });
+
+test('a rule that also fires for the healthy second cluster is not decided', () => {
+  const own = firing(2 * minute, 12 * minute);
+  const pods = [own, { ...own, labels: { cluster: 'neighbour' } }];
+  expect(
+    worst(down, tested('member-down', down, [own], { pods }), ...silentTests(down)),
+  ).toMatchObject({
+    state: 'open',
+    text: expect.stringContaining('but also for a healthy second cluster'),
+  });
+});
+
+test('an error counts even in a test that was run for another rule', () => {
+  const fired = tested('member-down', down, [firing(2 * minute, 12 * minute)]);
+  const errors = [{ setup: 'hosts', reason: 'found duplicate series' }] as const;
+  const other = tested('quorum-lost', down, [], { errors });
+  expect(worst(down, fired, other, ...silentTests(down))).toMatchObject({
+    state: 'open',
+    text: expect.stringMatching(/^while the quorum was lost: .*found duplicate series$/),
+  });
+});

@@ -21,6 +21,7 @@ test.for([
   ['critical', 'sum(up) < 2', ['two'], 'once two of three members stay down'],
   ['critical', 'sum(up) < 2', ['none', 'one'], undefined],
   ['critical', 'sum(etcd_server_has_leader) < sum(up)', ['all', 'only-up'], all],
+  ['critical', 'sum by (cluster) (etcd_server_is_leader) < 1', ['all'], all],
   ['critical', guarded, ['all'], all],
   ['critical', guarded, ['none', 'all', 'only-up'], all],
   ['critical', guarded, ['all', 'only-up'], undefined],
@@ -40,3 +41,26 @@ test('a series that drill lacks may make a rule fire in a lasting outage', () =>
   const fired = tested('member-down', rule, spans, { silentOutages: ['one'], values });
   expect(worst(rule, fired, ...silentTests(rule))?.state).toBe('open');
 });
+
+test.for([
+  [['all'], true],
+  [['none'], false],
+] as const)(
+  'a rule about the leader that is silent with %j down needs another: %s',
+  ([silentOutages, needs]) => {
+    const rule = {
+      ...down,
+      expr: 'max by (pod) (etcd_server_has_leader) == 0',
+      severity: 'critical',
+    };
+    const tests = [
+      tested('quorum-lost', rule, spans, { silentOutages }),
+      tested('member-down', rule, []),
+    ];
+    const found = worst(rule, ...tests, ...silentTests(rule));
+    expect([found?.state, found?.text.endsWith('all members down need another rule')]).toEqual([
+      'right',
+      needs,
+    ]);
+  },
+);
