@@ -46,13 +46,18 @@ export async function tryNextMinor(
   snapshot: SnapshotSummary,
   { step, addMember, signal }: BareStage,
 ): Promise<NonNullable<Rehearsal['nextMinor']>> {
-  if (image === undefined) return { kind: 'not-tried', reason: whyNoImage(minor) };
-  const { version } = image;
+  const version = image?.version ?? `${minor}.0`;
   try {
     refuseNewer(snapshot, version);
   } catch (error) {
-    return { kind: 'not-tried', reason: messageOf(error) };
+    // Otherwise it is no upgrade for the cluster of this backup.
+    const isNext = snapshot.clusterVersion.startsWith(`3.${minorOf(version) - 1}.`);
+    const reason = 'the data has marks of another version, as after a restore of a newer backup';
+    return isNext
+      ? { kind: 'failed', version, reason }
+      : { kind: 'not-tried', reason: messageOf(error) };
   }
+  if (image === undefined) return { kind: 'not-tried', reason: whyNoImage(minor) };
   return step(`restore with etcd ${version}`, async () => {
     const member = await addMember(image);
     try {

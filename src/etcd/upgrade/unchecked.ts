@@ -54,6 +54,7 @@ export const uncheckedFacts = (state: ClusterState, to: string): Unchecked[] => 
   ...oldClients(state, to),
   ...oldPromotions(state, to),
   ...staleMembers(to),
+  ...newerData(state, to),
   ...revocationLists(state, to),
   ...unusedAuthorities(state, to),
   ...diagnose(state, general).unseen.flatMap(({ rule: name, what }): Unchecked | Unchecked[] => {
@@ -189,6 +190,9 @@ function volumes({ members }: ClusterState): Unchecked[] {
 
 function dataFiles({ members }: ClusterState): Unchecked[] {
   const hidden = members.filter(({ hidesFiles }) => hidesFiles);
+  const blind = `whether the members would find their data and settings at the next start${hint(members)}`;
+  if (members.every(({ settings, hidesFiles }) => settings === undefined && !hidesFiles))
+    return [{ name: 'data-files', what: blind, isUsual: true }];
   const what = `whether ${nameList(hidden)} would find all files and free space at the next start: drill sees only part of that in k3s, in an image without a shell, and in folders that are closed to it`;
   return hidden.length === 0 ? [] : [{ name: 'data-files', what, isUsual: true }];
 }
@@ -242,6 +246,13 @@ function largeEntries({ members }: ClusterState, to: string): Unchecked[] {
 function staleMembers(to: string): Unchecked[] {
   const what = `whether the database has stale members from a restore, which ${to} counts for the quorum: \`drill backup\` warns of them`;
   return minorOf(to) < 7 ? [] : [{ name: 'stale-members', what, isUsual: true }];
+}
+
+/** 3.5 and older ignore, and keep, the marks that a newer version left in their data. */
+function newerData({ clusterVersion }: ClusterState, to: string): Unchecked[] {
+  const what = `whether the data came from a backup of etcd 3.${minorOf(to) + 1} or later, with which ${to} may not start: \`drill rehearse\` of a new backup tells`;
+  const isOpen = minorOf(clusterVersion) < minorOf(to) && [5, 6].includes(minorOf(to));
+  return isOpen ? [{ name: 'newer-data', what, isUsual: true }] : [];
 }
 
 /** What clients may rely on, by the minor version that ends it. */

@@ -1059,7 +1059,8 @@ test('data that a restart empties blocks the change, and data in no volume is na
   expect(namesOf(cluster({}, { hasNoVolume: true }))).toContain('volumes');
   expect(namesOf(cluster())).not.toContain('volumes');
   expect(namesOf(cluster({}, { hidesFiles: true }))).toContain('data-files');
-  expect(namesOf(cluster())).not.toContain('data-files');
+  expect(namesOf(cluster())).toContain('data-files');
+  expect(namesOf(cluster({}, { settings: {} }))).not.toContain('data-files');
   expect(namesOf(cluster({}, { doubt: 'a mount is gone' }))).toContain('restart');
   expect(namesOf(cluster())).not.toContain('restart');
 });
@@ -1184,3 +1185,16 @@ test.for([
 ] as const)('stale members matter for a change to %s: %s', ([to, isListed]) => {
   expect(uncheckedFacts(cluster(), to).some(({ name }) => name === 'stale-members')).toBe(isListed);
 });
+
+test.for([
+  ['3.4.0', '3.5.35', true],
+  ['3.5.0', '3.6.17', true],
+  ['3.6.0', '3.6.17', false],
+  ['3.6.0', '3.7.3', false],
+] as const)(
+  'a cluster on %s may hide data that is too new for %s: %s',
+  ([clusterVersion, to, isListed]) => {
+    const names = uncheckedFacts(cluster({ clusterVersion }), to).map(({ name }) => name);
+    expect(names.includes('newer-data')).toBe(isListed);
+  },
+);
