@@ -528,6 +528,7 @@ test.for([
     'inconclusive',
   ],
   [[[-9000, 1000]], 'failed'],
+  [[[5000, 11_000]], 'inconclusive'],
 ] as const)(
   'an alert is silent for 10 s, with scrapes skipped at %j: %s',
   async ([spans, state]) => {
@@ -596,3 +597,48 @@ test('a gap before the alert counts, although another follows it', async () => {
   expect(await stateWith(unreached)).toBe('inconclusive');
   expect(await stateWith(unreached.slice(1))).toBe('passed');
 });
+
+test.for([
+  [[[0, 2000]], 'passed'],
+  [
+    [
+      [-2000, 500],
+      [1000, 2000],
+    ],
+    'inconclusive',
+  ],
+] as const)(
+  'only a skip that spans the injection hides earlier events: %j is %s',
+  async ([spans, state]) => {
+    const untried = spans.map(([from, to]) => ({ fromMs: from - 10_000, toMs: to - 10_000 }));
+    const gap = { kind: 'some', text: 'A skip', untried } as const;
+    const readAt = (t: number) => (t < 3000 ? silent : firing);
+    const given = { rangeMs: 60_000, expr: 'increase(x[1m]) > 0', gap };
+    expect((await stage(readAt, 10_000, undefined, Infinity, 0, 0, [], given)).state).toBe(state);
+  },
+);
+
+test('a skip that begins when the alert is seen is named', async () => {
+  const gap = { kind: 'some', text: 'A skip', untried: [{ fromMs: -7000, toMs: -6000 }] } as const;
+  const readAt = (t: number) => (t < 3000 ? silent : firing);
+  const end = await stage(readAt, 10_000, undefined, Infinity, 0, 0, [], { gap });
+  expect(end.result).toContain('A skip');
+});
+
+test('a skip excuses silence in a fault that lasts exactly as long as the limit', async () => {
+  const gap = { kind: 'some', text: 'A skip', untried: [{ fromMs: -9000, toMs: -8000 }] } as const;
+  const end = await stage(() => silent, 10_000, undefined, 5000, 0, 0, [], { gap });
+  expect(end.state).toBe('inconclusive');
+});
+
+test.for([
+  [2000, 'passed'],
+  [2001, 'inconclusive'],
+] as const)(
+  'an alert that it reads is pending at 2 s, and the fault is injected at %i ms: %s',
+  async ([injectedMs, state]) => {
+    const readAt = (t: number) =>
+      t < 4000 ? { ...silent, ...(t >= 2000 && { readsPending: true }) } : firing;
+    expect((await stage(readAt, undefined, injectedMs)).state).toBe(state);
+  },
+);
