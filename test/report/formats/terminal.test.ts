@@ -12,8 +12,8 @@ import { heldVerdicts, inconclusiveVerdict, violatedVerdict } from '../../fixtur
 const quick = { operationsPerSecond: 20 } as const;
 
 /** The run with its last checks as general ones, which are summarised. */
-function withGeneralChecks(run: RecordedRun): RecordedRun {
-  const assertions = ['durable', 'stale-reads'].map((name) => ({
+function withGeneralChecks(run: RecordedRun, names = ['durable', 'stale-reads']): RecordedRun {
+  const assertions = names.map((name) => ({
     name,
     options: {},
     general: true as const,
@@ -25,6 +25,11 @@ function withGeneralChecks(run: RecordedRun): RecordedRun {
 }
 
 describe('a run that passed', () => {
+  test('does not tick general checks that were all skipped', () => {
+    const text = shown(withGeneralChecks(partitionRun(), ['stale-reads']));
+    expect(text).toContain("  – etcd's guarantees: 0 checks passed, 1 skipped");
+  });
+
   test('shows steps, checks with their figures, and the result on one screen', () => {
     expect(shown(withGeneralChecks(partitionRun()))).toBe(
       `partition · 3 members · etcd 3.7.3 · seed 42

@@ -70,7 +70,8 @@ function passedLines({ checks: { own, general } }: ReportModel, layout: Layout):
   if (general.length === 0) return lines;
   if (layout.verbose)
     return [...lines, ...general.flatMap((each) => verdictLines(each, layout, true))];
-  return [...lines, `  ${layout.paint('green', '✓')} ${generalText(general)}`];
+  const mark = general.some(({ status }) => status === 'held') ? layout.paint('green', '✓') : '–';
+  return [...lines, `  ${mark} ${generalText(general)}`];
 }
 
 const mostViolations = 3;
