@@ -638,7 +638,7 @@ test.for([
   'an alert that it reads is pending at 2 s, and the fault is injected at %i ms: %s',
   async ([injectedMs, state]) => {
     const readAt = (t: number) =>
-      t < 4000 ? { ...silent, ...(t >= 2000 && { readsPending: true }) } : firing;
+      t < 4000 ? { ...silent, ...(t >= 2000 && { readsPending: true as const }) } : firing;
     expect((await stage(readAt, undefined, injectedMs)).state).toBe(state);
   },
 );
