@@ -13,7 +13,7 @@ test('checks a cluster without changing it', async () => {
   expect(await check('--to', '3.5.35')).toMatchObject({
     exitCode: 0,
     stdout: expect.stringMatching(
-      /^Safe to change to 3\.5\.35: every member is healthy, and the cluster version is 3\.5\.0\.\nNo client can write while .*\nKnown flaws: etcd 3\.5\.35\n[^]*issues\/18667$/m,
+      /^Safe to change to 3\.5\.35, as far as checked: every member is healthy, and the cluster version is 3\.5\.0\.\nNo client can write while .*\nNot checked: whether the members would find their data .*\nKnown flaws: etcd 3\.5\.35\n[^]*issues\/18667$/m,
     ),
   });
   expect(await check('--to', '3.6.16')).toMatchObject({
