@@ -36,7 +36,10 @@ export async function relatedTests(file: string): Promise<RelatedTests> {
       some.some(({ moduleId }) => moduleId === each.moduleId),
     );
     return [
-      ...ran.filter((each) => !each.ok()).map(({ moduleId }) => moduleId),
+      // After the first failure, a file with concurrent tests may stay pending, which counts as ok.
+      ...ran
+        .filter((each) => !each.ok() || each.state() === 'pending')
+        .map(({ moduleId }) => moduleId),
       ...unhandledErrors.map((error) => inspect(error)),
     ];
   };
