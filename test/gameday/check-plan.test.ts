@@ -101,6 +101,14 @@ test.concurrent.for<[string, FakeMember, FakeMember, Stage[]]>([
   },
 );
 
+test('the health of learners is left out, and the check says so', async () => {
+  await using cluster = await startFakeMembers([{}, { isLearner: true }]);
+  const found = await identifyMembers(cluster.at(1, 2).map((target) => ({ target })));
+  const members = found.map((each) => ({ ...each, runsAs: '', lacks: {} }));
+  const plan = { ...planOf({ drill: 'steady-state' }), hypothesis: [] };
+  expect((await checkPlan(plan, members, {}, 1000))[0]?.what).toBe('Health of the voters');
+});
+
 test('a single voter needs no root role, because there is nothing to compare', async () => {
   const learner = { ...other, isLearner: true };
   expect(await problemsOn([other, learner, learner], [{ drill: 'steady-state' }])).toEqual([]);
@@ -199,23 +207,27 @@ test('an expected alert that already fires makes only its stage inconclusive', a
 });
 
 test.for([
-  [true, undefined],
-  [false, expect.stringContaining('Prometheus scrapes nothing for it')],
-])('a silent alert counts only if a target is scraped: %s', async ([isScraped, problem]) => {
-  const groups = [{ rules: [{ name: 'Down', query: 'has_leader == 0' }] }];
-  await using server = createServer(({ url = '' }, response) => {
-    const hasValue = url.endsWith('=time()') || (isScraped && url.includes('timestamp(up)'));
-    const result = hasValue ? [{ value: [0, '1000'] }] : [];
-    response.end(JSON.stringify({ data: { groups, result } }));
-  });
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  const prometheus = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  await using cluster = await startFakeMembers([{}]);
-  const found = await identifyMembers(cluster.at(1).map((target) => ({ target })));
-  const members = found.map((each) => ({ ...each, runsAs: '', lacks: {} }));
-  const plan = { ...planOf({ pause: 'Talk' }), hypothesis: [{ prometheus, alert: 'Down' }] };
-  expect((await checkPlan(plan, members, {}, 1000)).at(-1)?.problem).toEqual(problem);
-});
+  ['timestamp(up)', undefined],
+  ['nothing', expect.stringContaining('Prometheus scrapes nothing for it')],
+  ['ALERTS', expect.stringContaining('It is not met')],
+])(
+  'a silent alert counts only if a target is scraped: %s has a value',
+  async ([asked, problem]) => {
+    const groups = [{ rules: [{ name: 'Down', query: 'has_leader == 0' }] }];
+    await using server = createServer(({ url = '' }, response) => {
+      const hasValue = url.endsWith('=time()') || url.includes(asked);
+      const result = hasValue ? [{ value: [0, '1000'] }] : [];
+      response.end(JSON.stringify({ data: { groups, result } }));
+    });
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    const prometheus = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+    await using cluster = await startFakeMembers([{}]);
+    const found = await identifyMembers(cluster.at(1).map((target) => ({ target })));
+    const members = found.map((each) => ({ ...each, runsAs: '', lacks: {} }));
+    const plan = { ...planOf({ pause: 'Talk' }), hypothesis: [{ prometheus, alert: 'Down' }] };
+    expect((await checkPlan(plan, members, {}, 1000)).at(-1)?.problem).toEqual(problem);
+  },
+);
 
 const tooOld = 'written by etcd 3.7, and etcd 3.6.16 does not start';
 
