@@ -115,7 +115,7 @@ function judgeStops(run: RecordedRun, boundMs: number): Findings {
     return { gaps: [`No write was tried after ${event}`] };
   const { outage, avoidable, interrupted, longestMs } = gap;
   const unseen = unseenStops(run, since);
-  const never = outage && neverResumed(event, outage, boundMs);
+  const never = outage && neverResumed(run, event, outage, boundMs);
   const told = (span: TimeSpan): string => {
     const took = formatDuration(lengthOf(span));
     const isBack = lost.some(({ endMs }) => endMs === span.startMs);
@@ -220,7 +220,7 @@ function judgeFault(
         gaps: [`No write was tried after "${window.title}" was reverted`],
       };
     const event = afterRevert ? `"${window.title}" was reverted` : `"${window.title}"`;
-    const { violations, gaps: unknown } = neverResumed(event, gap.outage, boundMs);
+    const { violations, gaps: unknown } = neverResumed(run, event, gap.outage, boundMs);
     // An earlier gap may be too long, too.
     if (afterRevert || violations.length > 0 || late.length === 0)
       return { ...unresolved, broken: [...violations, ...late], gaps: unknown };

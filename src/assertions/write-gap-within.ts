@@ -68,7 +68,7 @@ function judge(run: RecordedRun, { within: boundMs, during }: z.output<typeof op
       return [];
     // The limit is not for the outage of a later fault or stop, which might have ended if the run had gone on.
     const mayBePlanned = outage.isCutShort && nextStrikeMs(run, step.endMs) < outage.endMs;
-    return neverResumed(`"${step.name}" began`, outage, mayBePlanned ? Infinity : boundMs);
+    return neverResumed(run, `"${step.name}" began`, outage, mayBePlanned ? Infinity : boundMs);
   });
   const longestMs = Math.max(0, ...gaps.map((gap) => gap.longestMs));
   const acknowledged = gaps.reduce((sum, gap) => sum + gap.acknowledged, 0);

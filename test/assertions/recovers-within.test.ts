@@ -140,6 +140,29 @@ describe('with a quorum', () => {
     });
   });
 
+  test.for([
+    [1, 15_000, 0, 'violated'],
+    [1, 15_000, 900, 'inconclusive'],
+    [2, 15_000, 0, 'inconclusive'],
+    [2, 30_000, 0, 'violated'],
+  ] as const)(
+    'a step fails with %i at %i ms, after a stall of %i ms, and writes stay away: %s',
+    ([exitCode, t, lastedMs, status]) => {
+      const attempts = [14, 17, 20].map((s) =>
+        notOk('unknown', aPut, { at: 1000 * s, member: 'm2' }),
+      );
+      const more: JournalEvent[] = [
+        { type: 'step.started', t: t - 1000, step: 'Wait' },
+        { type: 'stall', t, where: 'drill', lastedMs },
+        { type: 'step.ended', t, step: 'Wait', outcome: 'failed', error: 'Timed out', exitCode },
+      ];
+      const operations = [...steady('m2', 8000, 14_000), ...attempts];
+      expect(
+        recoversWithin('10s').judge(runOf({ events: [...events, ...more], operations })).status,
+      ).toBe(status);
+    },
+  );
+
   test('is inconclusive if the load stopped before the fault', () => {
     expect(judge(runOf({ events, operations: steady('m2', 8000, 10_000) }))).toMatchObject({
       status: 'inconclusive',
