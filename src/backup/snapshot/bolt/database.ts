@@ -39,8 +39,8 @@ export function openDatabase(path: string, file: number, meta: Meta): Database {
 const headBytes = 16;
 /** The first two are meta pages. */
 const firstPage = 2;
-/** Far above the largest request of etcd (1.5 MiB by default). */
-const largestNodeBytes = 128 * 2 ** 20;
+/** The limit of bbolt. A leaf holds several values, however large they are. */
+const largestNodeBytes = 2 ** 31 - 1;
 
 function readFully(path: string, file: number, into: Buffer, position: number): void {
   for (let done = 0; done < into.length;) {
