@@ -52,7 +52,7 @@ export default scenario(
     const { cluster, random, parameters } = stage;
     const { target, on, off, cycles } = parameters;
     const campaignsMs = 2 * stage.electionMs;
-    const cuts = `Cuts last ${formatDuration(on)}, and a member campaigns within ${formatDuration(campaignsMs)}`;
+    const cuts = `Cuts last at least ${formatDuration(on)}, and a member campaigns within ${formatDuration(campaignsMs)}`;
     if (on >= campaignsMs) stage.trigger(true, cuts);
     else if (on <= usuallyCampaignsMs) stage.trigger(true, `${cuts}: pre-vote may not be tested`);
     else stage.trigger(false, `${cuts}: use \`--set on=${Math.ceil(campaignsMs / 1000) + 1}s\``);

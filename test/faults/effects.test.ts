@@ -36,7 +36,7 @@ test('every fault describes its effect in the past tense', () => {
       "corrupt": "10% of the packets from m1 to m2 and m3 were corrupted",
       "cpu-burn": "m1 shared its CPUs with 4 busy processes",
       "cpu-quota": "m1 was limited to 5% of a CPU",
-      "crash-loop": "m1 was killed every 2 s",
+      "crash-loop": "m1 was killed repeatedly, 2 s after each restart",
       "data-loss": "m1 lost all data on disk",
       "delay": "packets from m1 to m2 and m3 were delayed by 50 ms",
       "disk-errors": "writes to the data disk of m1 failed",
@@ -48,7 +48,7 @@ test('every fault describes its effect in the past tense', () => {
       "disk-throttle": "the data disk of m1 was throttled to 20 requests/s",
       "duplicate": "20% of the packets from m1 to m2 and m3 were duplicated",
       "file-descriptors": "m1 was limited to 160 open files",
-      "flapping": "m1 was cut off from m2 and m3 repeatedly (3 s on, 3 s off)",
+      "flapping": "m1 was cut off from m2 and m3 repeatedly (planned: 3 s on, 3 s off)",
       "kill": "m1 was killed and stayed down",
       "loss": "20% of the packets from m1 to m2 and m3 were lost",
       "memory-limit": "m1 ran out of memory, was killed by the kernel and stayed down",
@@ -79,6 +79,8 @@ test.each([
 });
 
 test('a fault for one member takes a list of one, and refuses a longer one', () => {
-  expect(crashLoop(members.slice(0, 1) as never).effect).toBe('m1 was killed every 2 s');
+  expect(crashLoop(members.slice(0, 1) as never).effect).toBe(
+    'm1 was killed repeatedly, 2 s after each restart',
+  );
   expect(() => crashLoop(members as never)).toThrow('takes one target, but got m1, m2 and m3');
 });

@@ -32,7 +32,7 @@ export const flapping = defineFault({
       'partition',
       'fault to repeat, with its default settings',
     ),
-    on: duration('3s', 'time with the fault in each cycle', phaseMs),
+    on: duration('3s', 'least time with the fault in each cycle', phaseMs),
     off: duration('3s', 'time without the fault in each cycle', phaseMs),
     cycles: integer({ min: 1, max: 1000 }, 1000, 'number of cycles'),
   },
@@ -57,7 +57,7 @@ export function repeatedly(fault: GivenFault<HealableFault>, duty: DutyCycle): H
   return {
     name: 'flapping',
     title: `Flap ${rhythm}${times}: ${fault.title}`,
-    effect: `${fault.effect ?? `“${fault.title}” was active`} repeatedly (${rhythm})`,
+    effect: `${fault.effect ?? `“${fault.title}” was active`} repeatedly (planned: ${rhythm})`,
     undo: fault.undo,
     external: fault.external,
     ...(fault.loadsHost && { loadsHost: true }),
@@ -88,6 +88,7 @@ function prepare(
   let failure: unknown;
   let completed = 0;
   const [healedMs, injectingMs]: [number[], number[]] = [[], []];
+  let longestMs = 0;
   let loop: Promise<void> = Promise.resolve();
 
   /** Waits for the rest of a phase; the heal aborts it. */
@@ -104,6 +105,7 @@ function prepare(
     }
     await endOfPhase(sinceMs, onMs);
     await inner.verifyActive('last');
+    longestMs = Math.max(longestMs, performance.now() - sinceMs);
     return evidence;
   };
   const off = async (): Promise<string[]> => {
@@ -151,7 +153,10 @@ function prepare(
     },
     async verifyHealed() {
       const cyclesRun = `${completed} complete ${completed === 1 ? 'cycle' : 'cycles'}`;
-      return [`${cyclesRun}, each phase verified`, ...(await inner.verifyHealed())];
+      // On a busy machine, verifying a fault takes longer than a short phase.
+      const longest =
+        completed > 0 ? [`the longest phase with the fault took ${formatDuration(longestMs)}`] : [];
+      return [`${cyclesRun}, each phase verified`, ...longest, ...(await inner.verifyHealed())];
     },
     commands: inner.commands,
   };

@@ -20,10 +20,10 @@ export const crashLoop = defineFault({
   summary: 'Kill a member repeatedly; it restarts each time.',
   undo: 'repaired',
   on: 'member',
-  parameters: { every: duration('2s', 'time between two crashes') },
+  parameters: { every: duration('2s', 'time from a restart to the next crash') },
   create: (member, { every: everyMs }) => ({
     title: `Kill ${member.name} every ${formatDuration(everyMs)}`,
-    effect: `${member.name} was killed every ${formatDuration(everyMs)}`,
+    effect: `${member.name} was killed repeatedly, ${formatDuration(everyMs)} after each restart`,
     prepare: () => prepare(member, everyMs),
   }),
 });

@@ -51,8 +51,8 @@ describe('a flapping fault', () => {
     } finally {
       await prepared.heal();
     }
-    expect((await prepared.verifyHealed())[0]).toMatch(
-      /^[12] complete cycles?, each phase verified$/,
+    expect((await prepared.verifyHealed()).join('; ')).toMatch(
+      /^[12] complete cycles?, each phase verified; the longest phase with the fault took [\d.]+ s;/,
     );
     expect(await rulesEverywhere()).toEqual(nothing);
   });
