@@ -9,7 +9,7 @@ import type { Violation } from '../record/verdict.ts';
 import { amount } from '../report/format.ts';
 import { atTime, defineCheck, type Findings } from './assertion.ts';
 import { depositions, effectsUntil, isElectionDue, leaderBefore } from './evidence/depositions.ts';
-import { needless } from './evidence/election-bound.ts';
+import { hasPreVote, needless } from './evidence/election-bound.ts';
 import { timesWithoutLeader, type LeaderlessStretch } from './evidence/leader-view.ts';
 import { settlesWithinMs } from './evidence/phase-leader.ts';
 import { unwatched, unwatchedEnd } from './evidence/unwatched.ts';
@@ -31,7 +31,7 @@ export const stableLeader = defineCheck(
 
 /** A fault, or a step. */
 type Span = Pick<Fault, 'title' | 'injectingMs' | 'endsMs' | 'doubts'> &
-  Partial<Pick<Fault, 'endMs' | 'name' | 'leader' | 'targets'>>;
+  Partial<Pick<Fault, 'endMs' | 'name' | 'leader' | 'targets' | 'flapsForMs' | 'spells'>>;
 
 const asSpan = ({ name, startMs, endMs }: Step): Span => ({
   title: name,
@@ -51,7 +51,8 @@ function judge(run: RecordedRun, { during }: z.output<typeof options>): Findings
     const excuseAt = (t: number): string | false =>
       t <= untilMs
         ? 'the leader was lost just before it'
-        : during === undefined && isInTransfer(run, t) && 'the scenario asked for a transfer';
+        : (during === undefined && isInTransfer(run, t) && 'the scenario asked for a transfer') ||
+          overran(run, window, t);
     return lossesDuring(run, window).map((loss) => ({ loss, excuse: excuseAt(firstAt(loss)) }));
   });
   const lost = losses.flatMap(({ loss, excuse }) => (excuse ? [] : loss));
@@ -181,4 +182,17 @@ function silences(run: RecordedRun, window: Span): string[] {
       ({ fromMs, toMs }) =>
         `Too few members answered for ${formatDuration(toMs - fromMs)} ${atTime(fromMs)} to tell who led during "${window.title}"`,
     );
+}
+
+/** Without pre-vote, a cut that was meant to be too short for a campaign causes an election if drill is slow. */
+function overran(run: RecordedRun, { flapsForMs = Infinity, spells = [] }: Span, t: number) {
+  const electionMs = Number(eventsOf(run, 'run.started')[0]?.spec['electionMs']);
+  const lengths = spells.map((each) => Math.min(t, each.endsMs) - each.injectingMs);
+  const longestMs = Math.max(0, ...lengths);
+  return (
+    flapsForMs < electionMs &&
+    electionMs <= longestMs &&
+    !hasPreVote(run) &&
+    `a cut of ${formatDuration(flapsForMs)} lasted ${formatDuration(longestMs)}`
+  );
 }

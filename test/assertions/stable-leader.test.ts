@@ -331,3 +331,20 @@ describe('a transfer that the scenario asks for during a fault', () => {
     );
   });
 });
+
+test.for([
+  [1000, 3000, false, 'inconclusive'],
+  [1000, 3000, true, 'violated'],
+  [1000, 9000, false, 'violated'],
+  [3000, 3000, false, 'violated'],
+] as const)(
+  'a cut of %i ms lasts 5 s; election timeout %i ms, pre-vote %s: %s',
+  ([on, electionMs, preVote, status]) => {
+    const fault = faultEvents({ name: 'flapping' }).map((event) =>
+      event.type === 'fault.injecting' ? { ...event, parameters: { on, off: 1000 } } : event,
+    );
+    const events = [...answered, ...led, ...fault, elected('m2', 3, 15_000)];
+    const spec = { electionMs, heartbeatMs: 100, preVote };
+    expect(stableLeader().judge(runOf({ spec, events })).status).toBe(status);
+  },
+);
