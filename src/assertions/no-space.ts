@@ -1,9 +1,8 @@
 import { z } from 'zod';
 import { wasCutShort } from '../facts/load-end.ts';
-import { brokenOffIn } from '../facts/steps.ts';
+import { brokenOffIn, wasAbandoned } from '../facts/steps.ts';
 import { isOutOfSpace } from '../facts/write-gaps.ts';
 import { formatDuration } from '../lib/duration.ts';
-import { exitCode } from '../lib/errors.ts';
 import { listed } from '../lib/listed.ts';
 import type { Operation } from '../record/history/operation.ts';
 import { observed, type RecordedRun } from '../record/journal/recorded-run.ts';
@@ -110,7 +109,7 @@ function judgeOutage(run: RecordedRun, outage: Outage, boundMs: number) {
   const dueMs = outage.disarmedMs + boundMs;
   const isUntried =
     late.length > 0 && dueMs < Infinity && !isCut && !wasRefusedAt(run, dueMs, first);
-  const isOpen = isCut || isUntried || (brokenOff && brokenOff.exitCode !== exitCode.violated);
+  const isOpen = isCut || isUntried || (brokenOff && wasAbandoned(run));
   return {
     violations: [...violations, ...(isOpen ? [] : late)],
     gaps: [

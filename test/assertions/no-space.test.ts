@@ -192,11 +192,12 @@ describe('no-space', () => {
 
   test('is inconclusive if the drill broke off before it cleared the alarm', () => {
     const step = 'Compact to the current revision';
-    const judged = (exitCode: number) =>
+    const judged = (exitCode: number, lastedMs = 0) =>
       judge(asked, [
         ...load({ endMs: 40_000 }),
         raised,
         { type: 'step.started', t: 3000, step },
+        { type: 'stall', t: 30_000, where: 'drill', lastedMs },
         { type: 'step.ended', t: 33_000, step, outcome: 'failed', exitCode },
       ]);
     expect(judged(2)).toMatchObject({
@@ -204,6 +205,7 @@ describe('no-space', () => {
       summary: `The alarm was not cleared, because "${step}" failed`,
     });
     expect(judged(1).status).toBe('violated');
+    expect(judged(1, 20_000).status).toBe('inconclusive');
   });
 
   test('judges every time that the database is full', () => {

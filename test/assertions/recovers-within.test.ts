@@ -152,6 +152,7 @@ describe('with a quorum', () => {
         notOk('unknown', aPut, { at: 1000 * s, member: 'm2' }),
       );
       const more: JournalEvent[] = [
+        ...load({ endMs: 21_000 }),
         { type: 'step.started', t: t - 1000, step: 'Wait' },
         { type: 'stall', t, where: 'drill', lastedMs },
         { type: 'step.ended', t, step: 'Wait', outcome: 'failed', error: 'Timed out', exitCode },

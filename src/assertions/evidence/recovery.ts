@@ -1,6 +1,5 @@
 import type { Fault } from '../../facts/faults.ts';
-import { isNearStall } from '../../facts/stalled.ts';
-import { stepsOf } from '../../facts/steps.ts';
+import { wasAbandoned } from '../../facts/steps.ts';
 import { firstStopOf } from '../../facts/stops.ts';
 import {
   gapsOver,
@@ -12,7 +11,6 @@ import {
   type Outage,
 } from '../../facts/write-gaps.ts';
 import { formatDuration } from '../../lib/duration.ts';
-import { exitCode } from '../../lib/errors.ts';
 import { acknowledgedWrite, isWrite } from '../../record/history/operation.ts';
 import type { RecordedRun } from '../../record/journal/recorded-run.ts';
 import type { Violation } from '../../record/verdict.ts';
@@ -137,18 +135,9 @@ export function neverResumed(
 ): { readonly violations: readonly Violation[]; readonly gaps: readonly string[] } {
   const tookMs = endMs - possibleMs;
   const told = `Writes never resumed after ${event}: clients tried for ${formatDuration(endMs - startMs)} after the last one ${atTime(startMs)}`;
-  if ((isCutShort || brokeOff(run, endMs)) && tookMs <= limitMs)
+  if ((isCutShort || wasAbandoned(run)) && tookMs <= limitMs)
     return { violations: [], gaps: [`${told}, until the run was stopped`] };
   // A short stall explains no outage that clients waited out, however long the limit is.
   const late = { sinceMs: possibleMs, tookMs, limitMs: tookMs > limitMs ? limitMs : tookMs / 2 };
   return { violations: [tooLate(told, late)], gaps: [] };
 }
-
-/** A step failed, perhaps through no fault of etcd, so the scenario never got to its repair. */
-const brokeOff = (run: RecordedRun, untilMs: number): boolean =>
-  stepsOf(run).some(
-    ({ outcome, startMs, endMs, exitCode: code }) =>
-      outcome === 'failed' &&
-      endMs < untilMs &&
-      (code !== exitCode.violated || isNearStall(run, startMs, endMs)),
-  );
