@@ -79,8 +79,10 @@ export function judgeRule(rule: Rule, tests: readonly RuleTest[]): readonly Rule
   const findings = tests.flatMap((one): RuleResult[] => {
     const isMoved = moving.includes(one.test);
     if (!isMoved && !mustBeSilent(one.test, metrics, rule.severity)) {
-      const { state, why } = withError({ state: 'right', text: '' }, one);
-      return why ? [{ state, text: `while ${one.test.during}: ${why}`, run: one.run }] : [];
+      const error = errorIn(one);
+      return error
+        ? [{ state: 'open', text: `while ${one.test.during}: ${error}`, run: one.run }]
+        : [];
     }
     if (one.test.moves && one.wrong === undefined)
       return [
@@ -110,11 +112,15 @@ export function judgeRule(rule: Rule, tests: readonly RuleTest[]): readonly Rule
 }
 
 /** A rule that cannot be evaluated neither fires nor clears. The cause may be a label that drill gave the members. */
-function withError(found: Finding, { errors = [] }: RuleTest): Finding {
-  const error = errors.find(({ setup }) => setup === 'hosts') ?? errors[0];
-  if (error === undefined || found.state === 'wrong') return found;
-  const why = `Prometheus could not evaluate it, ${setups[error.setup]}: ${error.reason}`;
+function withError(found: Finding, one: RuleTest): Finding {
+  const why = errorIn(one);
+  if (why === undefined || found.state === 'wrong') return found;
   return { ...found, state: found.state === 'part' ? 'part' : 'open', why };
+}
+
+function errorIn({ errors = [] }: RuleTest): string | undefined {
+  const error = errors.find(({ setup }) => setup === 'hosts') ?? errors[0];
+  return error && `Prometheus could not evaluate it, ${setups[error.setup]}: ${error.reason}`;
 }
 
 const order: readonly RuleResult['state'][] = ['wrong', 'part', 'open', 'right'];
@@ -272,6 +278,8 @@ function falseAlarm(rule: Rule, one: RuleTest, { startMs }: AlertSpan, text: str
   return { state: doubt === undefined ? 'wrong' : 'open', text, why };
 }
 
+const recentMs = 5 * 60_000;
+
 /** Whether the machine stalled often or long while the alert was pending, or shortly before. */
 const stalled = ({ stallsMs }: RuleTest, firedMs: number, { forMs }: Rule): boolean =>
-  stallsMs.filter((t) => t < firedMs && t > firedMs - forMs - 5 * 60_000).length >= 3;
+  stallsMs.filter((t) => t < firedMs && t > firedMs - forMs - recentMs).length >= 3;

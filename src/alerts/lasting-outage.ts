@@ -20,8 +20,8 @@ export const watchesMembers = (expr: string): boolean =>
   metricsOf(expr).some((name) => name === 'up' || name === 'etcd_server_has_leader');
 
 /**
- * The tests stop at most two of three members, and only for minutes. This asks a Prometheus that saw a test in which
- * outages a rule would stay silent if they had always lasted. The members with the most failed scrapes go first.
+ * The tests stop at most two of three members, and only for minutes. So this simulates permanent outages on the data
+ * of a test, and returns those in which the rule is silent. It takes down the members with the most failed scrapes first.
  */
 export async function silentOutages(
   prometheus: string,
@@ -73,14 +73,19 @@ export function silentIn(
   { id }: AlertTest,
   silent: readonly Outage[] = [],
 ): string | undefined {
-  // As in `etcd_server_has_leader == 0 and up > 0`, where `up` only says for which members the rule is.
-  const isGuard = /\band\b/i.test(expr) && silent.includes('only-up') && !silent.includes('none');
   if (id === 'member-down') return silent.includes('one') ? 'once a member stays down' : undefined;
   if (id !== 'quorum-lost') return undefined;
   if (silent.includes('two')) return 'once two of three members stay down';
-  const isAboutAll =
-    (metricsOf(expr).includes('up') && !isGuard) ||
-    (/\b(?:sum|count|avg|max)\b/i.test(expr) &&
-      !groupedBy(expr).some((label) => /^(?:instance|pod)$/.test(label)));
-  return silent.includes('all') && isAboutAll ? 'once all members stay down' : undefined;
+  const mustFire = countsTargets(expr, silent) || aggregatesMembers(expr);
+  return mustFire && silent.includes('all') ? 'once all members stay down' : undefined;
 }
+
+/** False for `etcd_server_has_leader == 0 and up > 0`, where `up` only selects the members. */
+function countsTargets(expr: string, silent: readonly Outage[]): boolean {
+  const isGuard = /\band\b/i.test(expr) && silent.includes('only-up') && !silent.includes('none');
+  return metricsOf(expr).includes('up') && !isGuard;
+}
+
+const aggregatesMembers = (expr: string): boolean =>
+  /\b(?:sum|count|avg|max)\b/i.test(expr) &&
+  !groupedBy(expr).some((label) => label === 'instance' || label === 'pod');

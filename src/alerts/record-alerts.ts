@@ -17,7 +17,7 @@ import {
   type Series,
 } from './prometheus.ts';
 import { partsOf } from './promql.ts';
-import type { RuleFile } from './read-rules.ts';
+import type { FileRule, RuleFile } from './read-rules.ts';
 import { type RunningPrometheus, runPrometheus } from './run-prometheus.ts';
 import { serveMetrics, type Targets } from './serve-metrics.ts';
 import { everySeconds, noticedWithinMs, prometheusConfig } from './setups.ts';
@@ -265,9 +265,18 @@ async function recordValues(
     note('alert-values', { expr, type: types[expr], points });
   }
   // A subquery sees nothing until its first step.
-  const settled = { from: Math.min(to, from + everySeconds), to, step };
+  await recordOutages(alerts, url, { from: Math.min(to, from + everySeconds), to, step }, note);
+}
+
+/** Exported for its test. */
+export async function recordOutages(
+  alerts: readonly Pick<FileRule, 'expr' | 'group' | 'index'>[],
+  url: string,
+  range: Parameters<typeof queryRange>[2],
+  note: Note,
+): Promise<void> {
   for (const { expr, group, index } of alerts.filter((rule) => watchesMembers(rule.expr))) {
-    const silent = await silentOutages(url, expr, settled).catch((error: unknown) => {
+    const silent = await silentOutages(url, expr, range).catch((error: unknown) => {
       const reason = `when asked about a lasting outage, ${messageOf(error)}`;
       note('alert-error', { rule: `${group}#${index}`, setup: 'hosts', reason });
       return [];

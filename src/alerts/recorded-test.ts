@@ -41,7 +41,7 @@ export function recordedTest(
   const isKnown = observed(journal, 'alerts-unknown').length === 0 && told.length > 0;
   if (activity.length === 0 || !isComplete || !isKnown) return [];
   const outages = observed(journal, 'alert-outages').find(({ expr }) => expr === rule.expr);
-  // An earlier version of drill did not ask.
+  // Earlier versions of drill did not record this.
   if (!outages && test.moves?.test('up') && watchesMembers(rule.expr)) return [];
   // In its first evaluation, a rule may miss what another group records.
   const settledMs = (observed(journal, 'alert-rule')[0]?.t ?? 0) + 2.5 * everySeconds * 1000;

@@ -67,7 +67,7 @@ export default command({
       );
     const earlier = await findAll();
     const missing = tests.filter((_, index) => earlier[index] === undefined);
-    // No run would show that Prometheus refuses the file as it is now.
+    // Each run checks that Prometheus loads the file. Without a run, check it here.
     if (missing.length === 0 && tests.length > 0)
       await alertsPlan(
         file,

@@ -50,7 +50,7 @@ export async function tryNextMinor(
   try {
     refuseNewer(snapshot, version);
   } catch (error) {
-    // Otherwise it is no upgrade for the cluster of this backup.
+    // It fails only if this version is the next upgrade for the cluster of the backup.
     const isNext = snapshot.clusterVersion.startsWith(`3.${minorOf(version) - 1}.`);
     const reason = 'the data has marks of another version, as after a restore of a newer backup';
     return isNext

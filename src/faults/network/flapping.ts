@@ -32,7 +32,7 @@ export const flapping = defineFault({
       'partition',
       'fault to repeat, with its default settings',
     ),
-    on: duration('3s', 'least time with the fault in each cycle', phaseMs),
+    on: duration('3s', 'minimum time with the fault in each cycle', phaseMs),
     off: duration('3s', 'time without the fault in each cycle', phaseMs),
     cycles: integer({ min: 1, max: 1000 }, 1000, 'number of cycles'),
   },
