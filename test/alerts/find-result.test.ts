@@ -114,7 +114,7 @@ test('a test whose fault was too short for a rule is repeated', async () => {
   expect(await foundWith(120_000)).toBeUndefined();
 });
 
-test('a test in which nobody asked about lasting outages is repeated', () => {
+test('a test is repeated if its run has no results for lasting outages', () => {
   const found = (...more: JournalEvent[]) => {
     const journal = runOf({ events: [told, clear, end('done'), value, ...more] });
     return recordedTest({ test: alertTests[0]!, run: '1', journal }, rule);
@@ -166,4 +166,10 @@ test('a test whose alert had not cleared is repeated if it may take longer now',
   expect(await foundAfter('drill run', fired)).toBeUndefined();
   expect(await foundAfter('drill run --clear-within 10m', fired)).toBeUndefined();
   expect(await foundAfter('drill run --clear-within 20m', fired)).toBeDefined();
+});
+
+test('a rule about other metrics needs no results for lasting outages', () => {
+  const other = { ...rule, expr: 'etcd_server_proposals_pending > 5' };
+  const journal = runOf({ events: [toldOf(other), clear, end('done'), value] });
+  expect(recordedTest({ test: alertTests[1]!, run: '1', journal }, other)).toHaveLength(1);
 });

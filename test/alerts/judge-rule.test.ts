@@ -354,3 +354,10 @@ test('an error counts even in a test that was run for another rule', () => {
     text: expect.stringMatching(/^while the quorum was lost: .*found duplicate series$/),
   });
 });
+
+test('an alert that is only pending for the second cluster pages nobody', () => {
+  const own = firing(2 * minute, 12 * minute);
+  const pods = [own, { ...own, state: 'pending', labels: { cluster: 'neighbour' } } as const];
+  const fired = tested('member-down', down, [own], { pods });
+  expect(worst(down, fired, ...silentTests(down))?.state).toBe('right');
+});

@@ -1,4 +1,6 @@
 import { expect, test } from 'vitest';
+import { silentIn, watchesMembers } from '../../src/alerts/lasting-outage.ts';
+import { alertTests } from '../../src/alerts/tests.ts';
 import {
   down,
   firing,
@@ -64,3 +66,22 @@ test.for([
     ]);
   },
 );
+
+test.for([
+  ['quorum-lost', 'etcd_server_has_leader < on () group_left sum by (pod) (up)', true],
+  ['quorum-lost', 'max by (instance) (etcd_server_has_leader) == 0', false],
+  ['disk-slow', 'sum(up) < 2', false],
+] as const)('in the test %s, %s must fire with all members down: %s', ([id, expr, mustFire]) => {
+  const of = alertTests.find((each) => each.id === id)!;
+  expect(silentIn(expr, of, ['all', 'only-up'])).toBe(mustFire ? all : undefined);
+});
+
+test('a warning about one member gets no note about all members', () => {
+  const fired = tested('member-down', down, spans, { silentOutages: ['all'] });
+  const found = worst(down, fired, ...silentTests(down));
+  expect(found).toMatchObject({ state: 'right', text: expect.stringMatching(/after its end$/) });
+});
+
+test('rules about the leader are checked, too', () => {
+  expect(watchesMembers('sum(etcd_server_has_leader) < 2')).toBe(true);
+});

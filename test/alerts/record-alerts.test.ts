@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, test } from 'vitest';
-import { errorsOf } from '../../src/alerts/record-alerts.ts';
+import { errorsOf, recordOutages } from '../../src/alerts/record-alerts.ts';
 
 test('an alert has the error of a recording rule behind it', async () => {
   const rules = [{ name: 'x:up', type: 'recording', query: 'up', health: 'err', lastError: 'b' }];
@@ -20,5 +20,18 @@ test('an alert has the error of a recording rule behind it', async () => {
   ).toEqual([
     { rule: 'etcd#0', reason: 'a' },
     { rule: 'etcd#1', reason: '`x:up`: b' },
+  ]);
+});
+
+test('a failed query for a lasting outage is recorded as an error of its rule', async () => {
+  await using server = createServer((_, response) => response.writeHead(400).end('{}'));
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const alerts = ['etcd_disk_x > 1', 'up == 0'].map((expr, index) => ({ expr, group: 'a', index }));
+  const noted: [string, object][] = [];
+  await recordOutages(alerts, url, { from: 0, to: 1, step: 1 }, (...each) => noted.push(each));
+  expect(noted).toMatchObject([
+    ['alert-error', { rule: 'a#1', reason: expect.stringContaining('lasting outage') }],
+    ['alert-outages', { expr: 'up == 0', silent: [] }],
   ]);
 });

@@ -1198,3 +1198,8 @@ test.for([
     expect(names.includes('newer-data')).toBe(isListed);
   },
 );
+
+test('does not suggest `--on` for files that it could not see with it', () => {
+  const facts = uncheckedFacts(cluster({}, { hidesFiles: true }), '3.6.17');
+  expect(facts.find(({ name }) => name === 'data-files')?.what).toContain('sees only part');
+});
