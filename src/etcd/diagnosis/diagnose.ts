@@ -19,6 +19,7 @@ import { knownFlaws } from './rules/known-flaws.ts';
 import { learner } from './rules/learner.ts';
 import { leaderChanges } from './rules/leader-changes.ts';
 import { neverStarted } from './rules/never-started.ts';
+import { noFsync } from './rules/no-fsync.ts';
 import { ownCluster } from './rules/own-cluster.ts';
 import { peerAddress } from './rules/peer-address.ts';
 import { restarts } from './rules/restarts.ts';
@@ -56,6 +57,7 @@ export const rules = {
   learner,
   'own-cluster': ownCluster,
   'data-files': dataFiles,
+  'no-fsync': noFsync,
   'shared-host': sharedHost,
   timeouts,
   clocks,
@@ -112,7 +114,13 @@ export function diagnose(
 /** These rules judge the next start, so an edited file is what they need. */
 const ofNextStart: readonly RuleName[] = ['certificates', 'own-cluster', 'data-files'];
 /** These report what is wrong in an edited file, but cannot pass. All other rules do not see that file. */
-const bySettings: readonly RuleName[] = ['authentication', 'compaction', 'timeouts', 'tls'];
+const bySettings: readonly RuleName[] = [
+  'authentication',
+  'compaction',
+  'no-fsync',
+  'timeouts',
+  'tls',
+];
 
 function judge(rule: RuleName, state: ClusterState): Judgement {
   const edited = editedIn(state, 'fileChangedAtMs');

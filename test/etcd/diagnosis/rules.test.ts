@@ -914,6 +914,7 @@ const broken: readonly [string, Partial<ClusterState>, RegExp][] = [
     /m2 would not come back from a restart: the disk .* is full.*do not restart m2/,
   ],
   ['data-files', m2({ lacksSpareLog: true }), /m2 will exit .*Restart m2 now/],
+  ['no-fsync', m2({ commandLine: ['--unsafe-no-fsync=true'] }), /m2 is set to .*a power cut/],
   ['learner', m2({ isLearner: true }), /m2 is a learner.*refuses to hash.*member promote m2-id/],
   [
     'own-cluster',
@@ -4438,4 +4439,15 @@ test('a backup that the user may not read is not checked', () => {
   expect(backupRule({ ...healthy, isBackupUnread: true })).toEqual({
     unseen: expect.stringContaining('this user may not read it'),
   });
+});
+
+test('without its settings, only syncs show that a member does not run with `--unsafe-no-fsync`', () => {
+  const judge = (changed: Partial<MemberState>) =>
+    rules['no-fsync']({ ...healthy, ...m2(changed) });
+  const unsynced = doing({ syncs: { ...quick, count: 2 } });
+  expect(judge({ settings: undefined })).toHaveProperty('passed');
+  expect(judge({ settings: { 'unsafe-no-fsync': 'false' }, ...unsynced })).toHaveProperty('passed');
+  expect(judge({ settings: undefined, ...unsynced })).toHaveProperty('unseen');
+  expect(judge({ settings: undefined, activity: undefined })).toHaveProperty('unseen');
+  expect(judge({ settings: { 'unsafe-no-fsync': '1' } })).toHaveProperty('problems');
 });
