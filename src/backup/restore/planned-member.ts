@@ -34,6 +34,7 @@ export function readMembers(
     );
   refuseTwice(members, 'name', ({ name }) => [name]);
   refuseTwice(members, 'peer address', ({ peerUrls }) => peerUrls);
+  refuseTwice(members, 'port', ({ peerUrls }) => [...new Set(peerUrls.map(socketOf))]);
   refuseTwice(members, 'directory', foldersOf);
   refuseNested(members);
   if (members.every(({ dataDir }) => dataDir === undefined))
@@ -105,6 +106,13 @@ const withoutSlash = (path: string): string => path.replace(/(?<=.)\/+$/, '');
 
 const isPeerUrl = (text: string): boolean =>
   /^https?:\/\/(?:[\w.-]+|\[[\da-fA-F:.]+\]):\d{1,5}$/.test(text);
+
+/** Host and port in one spelling. */
+const socketOf = (url: string): string =>
+  url
+    .toLowerCase()
+    .replace(/^https?:\/\//, '')
+    .replace(/^localhost:/, '127.0.0.1:');
 
 const whole = ({ name, peerUrls }: PlannedMember): string => `${name} at ${peerUrls.join(',')}`;
 

@@ -53,6 +53,10 @@ test.each<[string[], string]>([
     'The peer address http://a:2380 is used twice, for m1 at http://a:2380 and for m2 at http://a:2380: each member needs its own.',
   ],
   [
+    ['m1=http://LocalHost:2380=/1', 'm2=https://127.0.0.1:2380=/2'],
+    'The port 127.0.0.1:2380 is used twice, for m1 at http://LocalHost:2380 and for m2 at https://127.0.0.1:2380: each member needs its own.',
+  ],
+  [
     ['m1=http://a:2380=/1', 'm2=http://b:2380=/1/'],
     'The directory /1 is used twice, for m1 at http://a:2380 and for m2 at http://b:2380: each member needs its own.',
   ],
