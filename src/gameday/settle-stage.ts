@@ -33,6 +33,8 @@ export interface SettledDrill extends Settings {
   readonly durations?: readonly string[];
   /** Of the configuration. */
   readonly timeoutMs?: number;
+  /** It has the settings of its control, with which it must fail. */
+  readonly isControl?: boolean;
   /** It breaks nothing. */
   readonly harmless?: boolean | undefined;
 }
@@ -46,7 +48,12 @@ export async function settleDrill(stage: Stage): Promise<SettledDrill> {
     const [found, another] = await loadScenarios([drill], config.scenarios);
     if (another)
       throw new DrillError(`\`${drill}\` matches several drills. Use one stage per drill.`);
-    const { parameters: table = {}, external, harmless } = found?.scenario.definition ?? {};
+    const {
+      parameters: table = {},
+      external,
+      harmless,
+      control,
+    } = found?.scenario.definition ?? {};
     given = settingsOf(stage, table);
     const isRight = given.mistakes.every(({ at }) => at[0] !== 'set');
     const parameters = isRight && readParameters(drill, table, given.settings);
@@ -57,6 +64,9 @@ export async function settleDrill(stage: Stage): Promise<SettledDrill> {
       ...given,
       ...(parameters && {
         values: parameters,
+        isControl:
+          control !== undefined &&
+          Object.entries(control.set).every(([name, value]) => String(set[name]) === value),
         external: external && settled(external, { parameters }),
         forEtcd: found && external ? etcdSettings({ ...found, drill, parameters }) : [],
       }),

@@ -135,6 +135,14 @@ test('the targets of a scenario are not checked, and the plan says so', async ()
   expect(point?.what).toContain('its targets and the quorum are checked when it runs');
 });
 
+test.for([
+  ['kill', true],
+  ['move', false],
+] as const)('says whether `how: %s` is the control of its drill', async ([how, isControl]) => {
+  const [point] = await checkOwnCluster(planOf({ drill: 'leader-transfer', set: { how } }), 3);
+  expect(point?.what.includes('it is expected to fail')).toBe(isControl);
+});
+
 test('a drill takes as long as it holds its fault, and some more', async () => {
   expect(await durationOf(planOf({ drill: 'kill', for: '3m' }))).toBe(200_000);
 });
