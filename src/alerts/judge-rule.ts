@@ -50,7 +50,10 @@ export interface RuleResult {
 
 export type Rule = Pick<RuleActivity, 'name' | 'expr' | 'forMs' | 'severity' | 'annotations'> &
   Partial<
-    Pick<FileRule, 'everyMs' | 'readsRecorded' | 'keepsMs' | 'labels' | 'unfit' | 'isDelayed'>
+    Pick<
+      FileRule,
+      'everyMs' | 'readsRecorded' | 'keepsMs' | 'labels' | 'unfit' | 'isDelayed' | 'limit'
+    >
   >;
 
 /** What a rule did, and the reason or what drill suspects. */

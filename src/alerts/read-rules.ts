@@ -24,6 +24,8 @@ export interface FileRule {
   readonly keepsMs?: number;
   /** Whether its group, or that of a recording rule behind it, has a `query_offset`. */
   readonly isDelayed?: boolean;
+  /** The `limit` of its group: with more alerts, Prometheus drops all of them. 0 for none. */
+  readonly limit?: number;
   readonly severity?: string;
   /** As JSON. */
   readonly annotations: string;
@@ -62,6 +64,7 @@ const groups = z.array(
     name: scalar,
     interval: scalar.optional(),
     query_offset: scalar.optional(),
+    limit: z.unknown().optional(),
     labels: labels.optional(),
     rules: z.array(rule).default([]),
   }),
@@ -95,7 +98,7 @@ export function readRules(path: string): RuleFile {
           recordedElsewhere: recordedIn(all.filter((other) => other.name !== name)),
         },
   );
-  const alerts = all.flatMap(({ name: group, labels: ofGroup, rules }) =>
+  const alerts = all.flatMap(({ name: group, labels: ofGroup, limit, rules }) =>
     rules
       .filter(({ alert }) => alert !== undefined)
       .map((one, index): FileRule => {
@@ -124,6 +127,7 @@ export function readRules(path: string): RuleFile {
             .reduce((sum, { everyMs }) => sum + everyMs, 0),
           ...(whole !== expr && { readsRecorded: true }),
           ...(keepsMs && { keepsMs }),
+          limit: Math.max(0, Number(limit ?? 0)),
           ...(severity !== undefined && { severity }),
           annotations: JSON.stringify(one['annotations'] ?? {}),
           labels: JSON.stringify({ ...ofGroup, ...one.labels }),

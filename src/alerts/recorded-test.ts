@@ -82,17 +82,17 @@ function hadLabels(run: RecordedRun, rule: Rule): boolean {
   return unmatched(rule.expr) === undefined;
 }
 
-/** Whether a rule was evaluated as often and as late, with the same labels, and kept firing as long. Older journals do not tell. */
+/** Whether a rule was evaluated as often and as late, with the same labels and limit, and kept firing as long. Older journals do not tell. */
 function hadSettings(
   run: RecordedRun,
   id: string,
-  { everyMs = 0, keepsMs = 0, labels, isDelayed = false }: Rule,
+  { everyMs = 0, keepsMs = 0, labels, limit = 0, isDelayed = false }: Rule,
 ): boolean {
   const { data = {} } =
     eventsOf(run, 'observation').find(
       (each) => each.name === 'alert-rule' && each.data['rule'] === id,
     ) ?? {};
-  return Object.entries({ everyMs, keepsMs, labels, isDelayed }).every(
+  return Object.entries({ everyMs, keepsMs, labels, limit, isDelayed }).every(
     ([name, value]) => (data[name] ?? value) === value,
   );
 }

@@ -6,8 +6,8 @@ import { printSteps } from '../docker/setup/print-steps.ts';
 import { findResult } from '../alerts/find-result.ts';
 import { holdMs, lookbackMs } from '../alerts/hold.ts';
 import { type RuleResult, judgeRule, type Rule, testsFor } from '../alerts/judge-rule.ts';
+import { notChecked } from '../alerts/not-checked.ts';
 import { type FileRule, readRules } from '../alerts/read-rules.ts';
-import { labelQueries } from '../alerts/setups.ts';
 import { type AlertTest, alertTests } from '../alerts/tests.ts';
 import { recordedTest } from '../alerts/recorded-test.ts';
 import { allSettled } from '../lib/all-settled.ts';
@@ -239,10 +239,8 @@ function show(
   const rules = states.length === 1 ? 'rule' : 'rules';
   screen.write(`${states.length} ${rules}: ${summary.join(', ')}\n`);
   const right = verdicts.filter((_, index) => states[index] === 'right');
-  for (const query of labelQueries(right.map(({ rule }) => rule.expr)))
-    screen.write(
-      `Not checked: that your members have the labels that the rules select. \`${query}\` must list them.\n`,
-    );
+  for (const what of notChecked(right.map(({ rule }) => rule)))
+    screen.write(`Not checked: ${what}\n`);
   if (states.includes('wrong')) return exitCode.violated;
   return states.every((state) => state === 'right') ? exitCode.held : exitCode.inconclusive;
 }

@@ -143,11 +143,16 @@ test('a test is repeated if members had the labels of other rules', async () => 
   expect(await findResult(folder, quiet, [own!])).toBeUndefined();
 });
 
-test('a test is repeated if `keep_firing_for`, the interval or a label has changed', async () => {
-  const own = { ...rule, name: 'Kept', keepsMs: 60_000, everyMs: 0, labels: '{}' };
+test('a test is repeated if `keep_firing_for`, the interval, the limit or a label has changed', async () => {
+  const own = { ...rule, name: 'Kept', keepsMs: 60_000, everyMs: 0, labels: '{}', limit: 0 };
   save('7', toldOf(own), clear, end('done'), value);
   expect(await findResult(folder, quiet, [own])).toBeDefined();
-  for (const changed of [{ keepsMs: 0 }, { everyMs: 600_000 }, { labels: '{"v":"{{ $value }}"}' }])
+  for (const changed of [
+    { keepsMs: 0 },
+    { everyMs: 600_000 },
+    { limit: 1 },
+    { labels: '{"v":"{{ $value }}"}' },
+  ])
     expect(await findResult(folder, quiet, [{ ...own, ...changed }])).toBeUndefined();
 });
 

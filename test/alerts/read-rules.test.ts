@@ -30,12 +30,17 @@ test('reads the alerts of a rule file', () => {
       expr: 'up == 0',
       forMs: 60_000,
       isDelayed: false,
+      limit: 0,
       everyMs: 0,
       severity: 'critical',
       annotations: '{}',
       labels: '{"severity":"critical"}',
     },
   ]);
+});
+
+test('a rule has the `limit` of its group', () => {
+  expect(read(`${groups}  limit: 2\n`).alerts).toMatchObject([{ limit: 2 }]);
 });
 
 test('refuses keys beside `groups` as Prometheus does, but not the namespace of Mimir', () => {
