@@ -36,13 +36,25 @@ function judge(run: RecordedRun, { percent }: z.output<typeof options>): Finding
   const short = sized.filter(
     ({ member, freed }) => freed < percent && unsized.every((each) => each.member !== member),
   );
+  const repeated = short.filter((each) =>
+    sized
+      .slice(0, sized.indexOf(each))
+      .some(({ member, freed }) => member === each.member && freed >= percent),
+  );
   const least = Math.min(...sized.map(({ freed }) => freed));
   return {
-    violations: short.map(({ member, beforeBytes, afterBytes }) => ({
-      message: `Database of ${member} went from ${bytes(beforeBytes)} to ${bytes(afterBytes)}, less than ${percent}% freed: was it compacted first?`,
-    })),
+    violations: short
+      .filter((each) => !repeated.includes(each))
+      .map(({ member, beforeBytes, afterBytes }) => ({
+        message: `Database of ${member} went from ${bytes(beforeBytes)} to ${bytes(afterBytes)}, less than ${percent}% freed: was it compacted first?`,
+      })),
     gaps: [
       ...new Set(failed),
+      ...new Set(
+        repeated.map(
+          ({ member }) => `${member} was defragmented again, and may have had nothing left to free`,
+        ),
+      ),
       ...unsized.map(
         ({ member }) =>
           `The size of the database of ${member} is unknown. If the load defragmented it, set \`load: { defrag: false }\``,

@@ -53,6 +53,14 @@ describe('space-reclaimed', () => {
     });
   });
 
+  test('cannot tell whether a second defragmentation had anything to free', () => {
+    const statusWith = (...more: JournalEvent[]) =>
+      judge(runOf({ events: [...events, ...more] })).status;
+    expect(statusWith(defragmented('m1', 5000, 19))).toBe('inconclusive');
+    expect(statusWith(defragmented('m1', 5000))).toBe('held');
+    expect(statusWith(defragmented('m3', 5000, 19), defragmented('m3', 7000))).toBe('violated');
+  });
+
   test('cannot tell without the size of a database', () => {
     const unsized: JournalEvent = {
       type: 'observation',
