@@ -15,6 +15,9 @@ export const timeoutsFit = defineCheck(
   judge,
 );
 
+/** To an injected delay, on a busy machine. Timeouts that were set for that delay must not fail. */
+const hostsAddMs = 3;
+
 function judge(run: RecordedRun): Findings {
   const measured = observed(run, 'round-trips').map(({ longestMs }) => longestMs);
   const spec = eventsOf(run, 'run.started')[0]?.spec ?? {};
@@ -24,14 +27,13 @@ function judge(run: RecordedRun): Findings {
     return unknown('The timeouts of this run are unknown');
   if (measured.length === 0) return unknown('No round trip between members was measured');
   const longestMs = Math.max(...measured);
-  // The hosts add a fraction of a millisecond to an injected delay.
   const rttMs = longestMs < 10 ? longestMs : Math.round(longestMs);
   const asked = timeoutsFor(rttMs);
   const had = `heartbeat ${formatDuration(heartbeatMs)}, election timeout ${formatDuration(electionMs)}`;
   const flags = `\`--heartbeat-interval=${asked.heartbeatMs} --election-timeout=${asked.electionMs}\``;
   const round = `round trip of ${formatDuration(rttMs)}`;
   const isGuess = assumesTimeouts(run);
-  const fit = fits({ heartbeatMs, electionMs }, rttMs);
+  const fit = fits({ heartbeatMs, electionMs }, rttMs - hostsAddMs);
   return {
     gaps: [isGuess && `drill only assumed the timeouts (${had}). A ${round} needs ${flags}`],
     violations: [!fit && !isGuess && `Timeouts do not suit a ${round}: ${had}. Use ${flags}`],

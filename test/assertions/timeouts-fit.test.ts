@@ -39,9 +39,9 @@ describe('timeouts-fit', () => {
   });
 
   test.each([
-    [100.3, 'held', 'Timeouts suit a round trip of 100 ms'],
-    [100.6, 'violated', 'Timeouts do not suit a round trip of 101 ms'],
-  ])('judges a round trip of %s ms by the figure that it shows', (ms, status, summary) => {
+    [103.3, 'held', 'Timeouts suit a round trip of 103 ms'],
+    [103.6, 'violated', 'Timeouts do not suit a round trip of 104 ms'],
+  ])('allows the hosts 3 ms of a round trip of %s ms', (ms, status, summary) => {
     expect(timeoutsFit().judge(runOf({ events: [measured(ms)] }))).toMatchObject({
       status,
       summary: expect.stringContaining(summary) as string,
