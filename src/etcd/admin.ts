@@ -80,6 +80,12 @@ export function openAdmin(client: EtcdClient) {
     async users(deadlineMs = proposalMs) {
       return (await rpc(client, Auth.method.userList, {}, deadlineMs)).users;
     },
+    async rolesOf(user: string) {
+      return (await rpc(client, Auth.method.userGet, { name: user }, proposalMs)).roles;
+    },
+    async permissionsOf(role: string) {
+      return (await rpc(client, Auth.method.roleGet, { role }, proposalMs)).perm;
+    },
     async defragment(deadlineMs = maintenanceMs) {
       await rpc(client, method.defragment, {}, deadlineMs);
     },

@@ -1,13 +1,52 @@
+import { hash } from 'node:crypto';
+import { messageOf } from '../lib/errors.ts';
 import type { EtcdAdmin } from './admin.ts';
 
-export type ListingAdmin = Pick<EtcdAdmin, 'users' | 'leases'>;
+export type ListingAdmin = Pick<EtcdAdmin, 'users' | 'leases' | 'rolesOf' | 'permissionsOf'>;
 
-/** Users and leases make no revision, and so are in no hash. */
+/** Users, roles and leases make no revision, and so are in no hash. */
 export async function readUnhashed(admin: ListingAdmin): Promise<string[]> {
   // This goes through the log, so the member has caught up when it lists its leases.
   const users = await admin.users();
-  return [...users.map(userEntry), ...(await admin.leases()).map(leaseEntry)];
+  const leases = await admin.leases();
+  return [...users.map(userEntry), ...leases.map(leaseEntry), ...(await readGrants(admin, users))];
 }
+
+/** Each user and each role costs an entry in the log. */
+export const mostUsers = 100;
+
+/**
+ * Each member decides for itself whether a write is allowed, so different grants lead to different keys. AuthStatus would
+ * be cheaper, but it goes through the log, and members before 3.5 do not know it.
+ */
+async function readGrants(admin: ListingAdmin, all: readonly string[]): Promise<string[]> {
+  const users = all.toSorted().slice(0, mostUsers);
+  const granted = await Promise.all(users.map((user) => admin.rolesOf(user).catch(ifDeleted)));
+  // Releases differ in what they list for root, which may do everything.
+  const roles = [...new Set(granted.flat())].filter((role) => role !== 'root');
+  const permissions = await Promise.all(
+    roles.map(async (role) =>
+      (await admin.permissionsOf(role).catch(ifDeleted)).map(({ permType, key, rangeEnd }) => {
+        // No key of the user reaches a report.
+        const id = hash('sha256', `${permType} ${key.join()} ${rangeEnd.join()}`).slice(0, 6);
+        return `a permission (#${id}) of ${roleEntry(role)}`;
+      }),
+    ),
+  );
+  return [
+    ...users.flatMap((user, at) =>
+      (granted[at] ?? []).map((role) => `${roleEntry(role)} of ${userEntry(user)}`),
+    ),
+    ...permissions.flat(),
+  ];
+}
+
+function ifDeleted(error: unknown): never[] {
+  if (/(?:user|role) name not found/.test(messageOf(error))) return [];
+  throw error;
+}
+
+const roleEntry = (name: string): string => `the role ${JSON.stringify(name)}`;
 
 export const userEntry = (name: string): string => `the user ${JSON.stringify(name)}`;
 

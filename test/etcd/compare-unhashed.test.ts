@@ -1,18 +1,51 @@
+import { create } from '@bufbuild/protobuf';
 import { expect, test } from 'vitest';
-import { findLacking } from '../../src/etcd/compare-unhashed.ts';
+import { compareUnhashed, type ListingAdmin } from '../../src/etcd/compare-unhashed.ts';
+import { PermissionSchema } from '../../src/etcd/proto/etcd_pb.js';
 
-/** Each member has the entry in the reads that its pattern marks, over and over. */
-function lackingOf(...patterns: readonly string[]) {
-  const members = patterns.map((pattern) => ({ pattern, reads: 0 }));
-  return findLacking(members, async (member) =>
-    member.pattern[member.reads++ % member.pattern.length] === '+' ? ['lease'] : [],
+const permission = { permType: 2, key: Buffer.from('/secret/'), rangeEnd: Buffer.from('/secret0') };
+const granting = (changed = {}) => ({
+  permissionsOf: async () => [create(PermissionSchema, { ...permission, ...changed })],
+});
+const admin: ListingAdmin = {
+  users: async () => ['app'],
+  leases: async () => [],
+  rolesOf: async () => ['writer'],
+  ...granting(),
+};
+const lackedBy = async (changed: Partial<ListingAdmin>, usual = admin) =>
+  (await compareUnhashed([usual, { ...usual, ...changed }]))[1];
+
+test('finds a role that a user lacks on one member', async () => {
+  expect(await lackedBy({})).toEqual([]);
+  expect(await lackedBy({ rolesOf: async () => [] })).toContain(
+    'the role "writer" of the user "app"',
   );
-}
-
-test('a member lacks what another one has all the time', async () => {
-  expect(await lackingOf('+', '-', '-+++++++')).toEqual([[], ['lease'], []]);
 });
 
-test('a lease whose id clients use again and again is no difference', async () => {
-  expect(await lackingOf('+-', '-', '+++-')).toEqual([[], [], []]);
+test.for([{ permType: 0 }, { key: Buffer.from('/secret/a') }, { rangeEnd: Buffer.of() }])(
+  'finds another permission, without naming its keys: %j',
+  async (changed) => {
+    expect(await lackedBy(granting(changed))).toEqual([
+      expect.stringMatching(/^a permission \(#\w{6}\) of the role "writer"$/),
+    ]);
+  },
+);
+
+test('ignores what releases list for root', async () => {
+  const root = { ...admin, rolesOf: async () => ['root'] };
+  expect(await lackedBy({ permissionsOf: async () => [] }, root)).toEqual([]);
+});
+
+test('a user that is deleted meanwhile is no error, but a refusal is', async () => {
+  const failing = (why: string) => ({ ...admin, rolesOf: () => Promise.reject(new Error(why)) });
+  expect(await lackedBy({}, failing('etcdserver: user name not found'))).toEqual([]);
+  expect(await lackedBy({}, failing('etcdserver: permission denied'))).toBeUndefined();
+});
+
+test('asks for the roles of at most 100 users', async () => {
+  const asked: string[] = [];
+  const users = async () => Array.from({ length: 150 }, (_, n) => `u${n}`);
+  await compareUnhashed([{ ...admin, users, rolesOf: async (user) => (asked.push(user), []) }]);
+  expect(asked).toHaveLength(100);
 });

@@ -5,6 +5,7 @@ import { openAdmin } from '../../src/etcd/admin.ts';
 import { openClient } from '../../src/etcd/client.ts';
 import {
   AlarmResponseSchema,
+  AuthUserGetResponseSchema,
   AuthUserListResponseSchema,
   type HashKVRequest,
   HashKVRequestSchema,
@@ -70,6 +71,7 @@ const others: Readonly<Record<string, () => ReturnType<typeof answer>>> = {
   MemberList: () => answer(MemberListResponseSchema, { members: [{ ID: 1n, name: 'm1' }] }),
   Alarm: () => answer(AlarmResponseSchema, {}),
   LeaseLeases: () => answer(LeaseLeasesResponseSchema, { leases: [{ ID: 7n }] }),
+  UserGet: () => answer(AuthUserGetResponseSchema, { roles: ['root'] }),
   UserList: () => answer(AuthUserListResponseSchema, { users: ['root'] }),
 };
 

@@ -1,7 +1,7 @@
 import { openAdmin } from '../../etcd/admin.ts';
 import { type EtcdClient, openClient } from '../../etcd/client.ts';
 import { inAnotherCluster } from '../../etcd/by-cluster.ts';
-import { findLacking, readUnhashed, userEntry } from '../../etcd/compare-unhashed.ts';
+import { findLacking, mostUsers, readUnhashed, userEntry } from '../../etcd/compare-unhashed.ts';
 import { askForAccess } from '../../etcd/diagnosis/read-access.ts';
 import type { Silence } from '../../etcd/explain-silence.ts';
 import type { FoundCluster, FoundMember } from '../../etcd/find-members.ts';
@@ -115,9 +115,11 @@ async function compareMembers(
     ],
     ...(others.length > 0 &&
       users + roles > 0 && {
-        neverCompared: authEnabled
-          ? 'passwords, roles, and whether the other members have authentication on'
-          : 'passwords and roles',
+        neverCompared: listed([
+          'passwords',
+          users > mostUsers ? 'roles' : 'unused roles',
+          ...(authEnabled ? ['whether the other members have authentication on'] : []),
+        ]),
       }),
   };
 }

@@ -486,6 +486,22 @@ export declare type AuthUserListResponse = Message<"etcdserverpb.AuthUserListRes
   users: string[];
 };
 export declare const AuthUserListResponseSchema: GenMessage<AuthUserListResponse>;
+export declare type AuthUserGetRequest = Message<"etcdserverpb.AuthUserGetRequest"> & {
+  name: string;
+};
+export declare const AuthUserGetRequestSchema: GenMessage<AuthUserGetRequest>;
+export declare type AuthUserGetResponse = Message<"etcdserverpb.AuthUserGetResponse"> & {
+  roles: string[];
+};
+export declare const AuthUserGetResponseSchema: GenMessage<AuthUserGetResponse>;
+export declare type AuthRoleGetRequest = Message<"etcdserverpb.AuthRoleGetRequest"> & {
+  role: string;
+};
+export declare const AuthRoleGetRequestSchema: GenMessage<AuthRoleGetRequest>;
+export declare type AuthRoleGetResponse = Message<"etcdserverpb.AuthRoleGetResponse"> & {
+  perm: Permission[];
+};
+export declare const AuthRoleGetResponseSchema: GenMessage<AuthRoleGetResponse>;
 export declare type SnapshotRequest = Message<"etcdserverpb.SnapshotRequest"> & {
 };
 export declare const SnapshotRequestSchema: GenMessage<SnapshotRequest>;
@@ -672,6 +688,11 @@ export declare const Auth: GenService<{
     input: typeof AuthUserListRequestSchema;
     output: typeof AuthUserListResponseSchema;
   },
+  userGet: {
+    methodKind: "unary";
+    input: typeof AuthUserGetRequestSchema;
+    output: typeof AuthUserGetResponseSchema;
+  },
   userAdd: {
     methodKind: "unary";
     input: typeof AuthUserAddRequestSchema;
@@ -686,6 +707,11 @@ export declare const Auth: GenService<{
     methodKind: "unary";
     input: typeof AuthUserGrantRoleRequestSchema;
     output: typeof AuthUserGrantRoleResponseSchema;
+  },
+  roleGet: {
+    methodKind: "unary";
+    input: typeof AuthRoleGetRequestSchema;
+    output: typeof AuthRoleGetResponseSchema;
   },
   roleAdd: {
     methodKind: "unary";

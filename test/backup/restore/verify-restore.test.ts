@@ -9,6 +9,7 @@ import {
   HashKVResponseSchema,
   AlarmResponseSchema,
   AlarmType,
+  AuthUserGetResponseSchema,
   AuthUserListResponseSchema,
   LeaseLeasesResponseSchema,
   MemberListResponseSchema,
@@ -112,6 +113,7 @@ async function member(
     if (method === 'Snapshot')
       return answer(SnapshotResponseSchema, { blob: goldenSnapshot('3.5.35') });
     if (method === 'UserList') return answer(AuthUserListResponseSchema, { users });
+    if (method === 'UserGet') return answer(AuthUserGetResponseSchema, {});
     if (method === 'Authenticate')
       return {
         code: 9,

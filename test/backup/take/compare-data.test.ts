@@ -5,6 +5,7 @@ import { openClient } from '../../../src/etcd/client.ts';
 import { inAnotherCluster } from '../../../src/etcd/by-cluster.ts';
 import { type FoundCluster, findMembers } from '../../../src/etcd/find-members.ts';
 import {
+  AuthUserGetResponseSchema,
   AuthUserListResponseSchema,
   HashKVResponseSchema,
   LeaseLeasesResponseSchema,
@@ -66,6 +67,7 @@ async function compared(
         code: 3,
         details: `etcdserver: authentication ${auth[index] ? 'failed' : 'is not enabled'}`,
       },
+      UserGet: answer(AuthUserGetResponseSchema, {}),
       LeaseLeases: answer(LeaseLeasesResponseSchema, {}),
       MemberList: answer(MemberListResponseSchema, { header, members }),
       ...(hash !== undefined && { HashKV: answer(HashKVResponseSchema, { header, hash }) }),
@@ -148,8 +150,8 @@ test('rejects a backup without the authentication that most members have', async
 });
 
 test.each([
-  [true, 'passwords, roles, and whether the other members have authentication on'],
-  [false, 'passwords and roles'],
+  [true, 'passwords, unused roles and whether the other members have authentication on'],
+  [false, 'passwords and unused roles'],
 ])('says what it does not compare if there are users (authentication: %s)', async (on, what) => {
   const backup = { authEnabled: on, users: 1, roles: 1 };
   expect(comparisonLines(await compared([7, 7, 8], [], [], { backup }))).toEqual([

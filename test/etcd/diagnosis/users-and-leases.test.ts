@@ -16,6 +16,8 @@ async function diagnosed(...answers: string[][][]) {
     answers.map((own) => ({
       admin: {
         users: async () => [],
+        rolesOf: async () => [],
+        permissionsOf: async () => [],
         leases: async () =>
           (own.length > 1 ? own.shift() : own[0]) ?? Promise.reject(new Error('no')),
       },
