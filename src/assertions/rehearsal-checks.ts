@@ -2,6 +2,7 @@ import { recoveriesOf, recoveryTimeMs } from '../facts/steps.ts';
 import type { RecordedRun } from '../record/journal/recorded-run.ts';
 import { type Rehearsal, rehearsalOf } from '../record/rehearsal.ts';
 import { bytes, count, duration, instant, quantity, amount } from '../report/format.ts';
+import { lacksKeys } from '../report/lacks-keys.ts';
 import { type Assertion, defineCheck, type Findings, measurement } from './assertion.ts';
 import { isAboutUser } from './evidence/exit-reason.ts';
 
@@ -59,6 +60,7 @@ function manifestMatches({ manifest, manifestErrors }: Rehearsal): Findings {
   if (manifest === null) return { skipped: 'There is no manifest next to the file' };
   const [consequence] = manifestErrors;
   if (consequence !== undefined) return { violations: manifestErrors, consequence };
+  if (manifest.lostKeys) return { violations: [`The backup ${lacksKeys(manifest.lostKeys)}`] };
   const late = manifest.survivor ? '; the last writes before it may be missing' : '';
   const held = `Size, checksum, revision and keys match the backup of ${instant(manifest.takenAt)}${late}`;
   return { held };

@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { isReadable, newestIntactOf } from '../backup/take/newest-backup.ts';
+import { isReadable, newestFinds, newestIntactOf } from '../backup/take/newest-backup.ts';
 import { backupsIn } from '../backup/take/rotate.ts';
 import { machinesIn } from '../cluster/attached/machines.ts';
 import { BrokenCluster, ifBroken } from '../etcd/broken-cluster.ts';
@@ -94,8 +94,8 @@ async function read(given: Flags): Promise<ClusterState> {
     comparesValues: true,
     machineOf: await machinesIn(given.on, process.env),
   });
-  const prefixes = voter && (await readPrefixes(voter));
   const backup = await newestBackupOf(state, answering, given.backup ?? 'backups');
+  const prefixes = voter && !backup.backupFinds?.lostKeys && (await readPrefixes(voter));
   return {
     ...state,
     ...loginOf(given, process.env),
@@ -112,14 +112,19 @@ async function newestBackupOf(
   folder: string,
 ) {
   const backups = await backupsIn(resolve(folder)).catch(() => []);
+  const cluster = { clusterId, revision, askedMs: Date.now() };
+  const backupFinds = newestFinds(backups, cluster);
+  // Reading a lost key would end the member.
   const newest = await newestIntactOf(backups, {
-    clusterId,
-    revision,
-    askedMs: Date.now(),
-    targets,
+    ...cluster,
+    targets: backupFinds?.lostKeys ? [] : targets,
   });
   const isBackupUnread = newest !== undefined && !(await isReadable(newest.path));
-  return { backupAt: newest?.manifest.takenAt ?? null, ...(isBackupUnread && { isBackupUnread }) };
+  return {
+    backupAt: newest?.manifest.takenAt ?? null,
+    backupFinds,
+    ...(isBackupUnread && { isBackupUnread }),
+  };
 }
 
 function save(path: string, state: ClusterState): void {

@@ -1,6 +1,11 @@
 import { basename, join, resolve } from 'node:path';
 import { createInterface } from 'node:readline/promises';
-import { isOfAnother, newestBackup, oldestBackupMs } from '../backup/take/newest-backup.ts';
+import {
+  isOfAnother,
+  newestBackup,
+  newestFinds,
+  oldestBackupMs,
+} from '../backup/take/newest-backup.ts';
 import { hasOtherHistory } from '../backup/take/other-history.ts';
 import { backupsIfAny } from '../backup/take/rotate.ts';
 import { verifyBackup } from '../backup/take/verify-backup.ts';
@@ -22,6 +27,7 @@ import { isSwitchedOn } from '../etcd/is-switched-on.ts';
 import { advice } from '../lib/advice.ts';
 import { formatDuration } from '../lib/duration.ts';
 import { DrillError, exitCode } from '../lib/errors.ts';
+import { lacksKeys } from '../report/lacks-keys.ts';
 import { visible } from '../report/format.ts';
 import { type Cell, etcdSettings, settled } from '../run/cells.ts';
 import { loginOf } from './diagnose/login.ts';
@@ -168,7 +174,14 @@ export async function requireBackup(
   const folder = resolve(backup);
   const backups = await backupsIfAny(folder);
   const nowMs = Date.now();
-  const newest = newestBackup(backups, nowMs, member.status.clusterId);
+  const { clusterId } = member.status;
+  const revision = Math.max(...members.map(({ status }) => status.revision));
+  const { lostKeys } = newestFinds(backups, { clusterId, revision, askedMs: nowMs }) ?? {};
+  if (lostKeys)
+    throw new DrillError(
+      `The newest backup ${lacksKeys(lostKeys)}. ${advice`diagnose --on ${file} --backup ${join(backup)}`} says what to do.`,
+    );
+  const newest = newestBackup(backups, nowMs, clusterId);
   const refuse = (what: string): never => {
     const take = advice`backup --on ${file} --to ${join(backup)}`;
     throw new DrillError(`${what}. Take one with ${take}, or ${waiver}.`);
@@ -178,7 +191,6 @@ export async function requireBackup(
   const { path, manifest } = newest;
   const ageMs = nowMs - Date.parse(manifest.takenAt);
   if (ageMs > oldestBackupMs) refuse(`The newest backup, ${path}, is ${formatDuration(ageMs)} old`);
-  const revision = Math.max(...members.map(({ status }) => status.revision));
   if (isOfAnother(newest, revision, nowMs))
     refuse(
       `The newest backup, ${path}, ends at revision ${manifest.revision}, but the cluster is at ${revision}: it began anew since, or is another one`,

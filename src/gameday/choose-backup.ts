@@ -1,3 +1,4 @@
+import { isWhole } from '../backup/take/manifest.ts';
 import {
   type Identity,
   newerWithoutManifest,
@@ -8,6 +9,7 @@ import {
 import { backupsIfAny, type KeptBackup } from '../backup/take/rotate.ts';
 import type { IdentifiedMember } from '../cluster/attached/identify-members.ts';
 import { DrillError, exitCode } from '../lib/errors.ts';
+import { lacksKeys } from '../report/lacks-keys.ts';
 
 /** The newest backup of the cluster in a folder. Throws if it is unusable, because an older one says nothing about it. */
 export async function requireNewest(
@@ -55,14 +57,21 @@ export async function requireNewest(
 }
 
 const isUnfit = ({ manifest }: KeptBackup): boolean =>
-  manifest.survivor === true || Date.parse(manifest.takenAt) > Date.now();
+  !isWhole(manifest) || Date.parse(manifest.takenAt) > Date.now();
 
 function refuseUnfit(unfit: KeptBackup | undefined): void {
-  if (unfit)
+  if (unfit === undefined) return;
+  const { survivor, lostKeys, takenAt } = unfit.manifest;
+  const newest = `The newest backup, ${unfit.path},`;
+  if (lostKeys)
     throw new DrillError(
-      `The newest backup, ${unfit.path}, ${unfit.manifest.survivor ? 'is of a survivor and may lack writes. Take a new one' : `has a time that lies in the future (${unfit.manifest.takenAt}). Correct the clock, or move this file away`}.`,
-      exitCode.inconclusive,
+      `${newest} ${lacksKeys(lostKeys)}. \`drill diagnose --backup DIR\` says what to do.`,
+      exitCode.violated,
     );
+  throw new DrillError(
+    `${newest} ${survivor ? 'is of a survivor and may lack writes. Take a new one' : `has a time that lies in the future (${takenAt}). Correct the clock, or move this file away`}.`,
+    exitCode.inconclusive,
+  );
 }
 
 const isNewer = (one: KeptBackup, other: KeptBackup): boolean =>

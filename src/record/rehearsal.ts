@@ -56,6 +56,7 @@ export const rehearsal = z.object({
       takenAt: z.string(),
       clusterId: z.string(),
       survivor: z.literal(true).optional().describe('Its member had no leader'),
+      lostKeys: z.int().optional().describe('Keys that etcd counted, but had lost'),
     })
     .nullable()
     .describe('null: there is none next to the file'),

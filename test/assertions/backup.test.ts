@@ -100,6 +100,12 @@ describe('each check', () => {
     ],
     [
       'manifest',
+      'violated',
+      rehearsedRun({ manifest: { takenAt: '2026-01-01T00:00:00Z', clusterId: 'a', lostKeys: 2 } }),
+      'The backup lacks 2 keys that etcd still counted',
+    ],
+    [
+      'manifest',
       'not-exercised',
       rehearsedRun({ manifest: null }),
       'There is no manifest next to the file',

@@ -71,6 +71,7 @@ test.for([
   ['that is too old', {}, 25 * hourMs, 'is 25 h old'],
   ['from a clock of the future', {}, -9000 * hourMs, 'There is no complete backup'],
   ['of another cluster', { clusterId: 'c2' }, hourMs, 'There is no complete backup'],
+  ['that lacks keys', { lostKeys: 2 }, hourMs, 'The newest backup lacks 2 keys'],
   ['of a survivor', { survivor: true }, hourMs, 'There is no complete backup'],
 ] as const)('refuses a backup %s', async ([, over, ageMs, message]) => {
   await expect(required(over, ageMs)).rejects.toThrow(message);

@@ -234,6 +234,7 @@ test.for<[string, string, (folder: string) => unknown]>([
   ['failed', 'is incomplete', (folder) => rmSync(keep(folder, 3))],
   ['inconclusive', 'has no valid manifest', (folder) => rmSync(`${keep(folder, 3)}.json`)],
   ['inconclusive', 'has no valid manifest', (folder) => truncateSync(`${keep(folder, 3)}.json`)],
+  ['failed', 'lacks 2 keys', (folder) => keep(folder, 3, 0, { lostKeys: 2 })],
   ['inconclusive', 'is of a survivor', (folder) => keep(folder, 3, 0, { survivor: true })],
   [
     'inconclusive',

@@ -33,12 +33,19 @@ const manifestSchema = z.strictObject({
   storageVersion: z.string(),
   /** The member had no leader, so the latest acknowledged writes may be missing. */
   survivor: z.literal(true).optional(),
+  /** How many keys etcd counted, but had lost from its database. */
+  lostKeys: z.int().optional(),
+  /** How many members the database has, but not the member list. Only since 3.6, which lists them after a restart. */
+  staleMembers: z.int().optional(),
   /** Active alarms, which a restore brings back. */
   alarms: z
     .array(z.strictObject({ memberId: z.string(), alarm: z.enum(['NOSPACE', 'CORRUPT']) }))
     .optional(),
 });
 export type Manifest = z.infer<typeof manifestSchema>;
+
+/** Whether a backup has everything that its cluster had acknowledged. */
+export const isWhole = ({ survivor, lostKeys }: Manifest): boolean => !survivor && !lostKeys;
 
 export const manifestPath = (backup: string): string => `${backup}.json`;
 

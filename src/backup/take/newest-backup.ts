@@ -5,12 +5,13 @@ import type { EtcdTarget } from '../../etcd/client.ts';
 import { DrillError } from '../../lib/errors.ts';
 import { beginsLikeMeta } from '../snapshot/bolt/meta.ts';
 import { openSnapshot } from '../snapshot/open-snapshot.ts';
+import { isWhole } from './manifest.ts';
 import { hasOtherHistory } from './other-history.ts';
-import type { KeptBackup } from './rotate.ts';
+import { type KeptBackup, takenMs } from './rotate.ts';
 import { verifyBackup } from './verify-backup.ts';
 
 /**
- * The newest complete backup of a cluster; without `clusterId`, of any. One of a survivor may lack writes, and one of
+ * The newest complete and whole backup of a cluster; without `clusterId`, of any. One of
  * the future was taken with a wrong clock, so its age is unknown.
  */
 export const newestBackup = (
@@ -19,10 +20,10 @@ export const newestBackup = (
   clusterId?: string,
 ): KeptBackup | undefined =>
   backups
-    .filter(({ isComplete, manifest }) => isComplete && !manifest.survivor)
-    .filter(({ manifest }) => Date.parse(manifest.takenAt) <= nowMs)
+    .filter(({ isComplete, manifest }) => isComplete && isWhole(manifest))
+    .filter((backup) => takenMs(backup) <= nowMs)
     .filter(({ manifest }) => clusterId === undefined || manifest.clusterId === clusterId)
-    .toSorted((a, b) => Date.parse(b.manifest.takenAt) - Date.parse(a.manifest.takenAt))[0];
+    .toSorted((a, b) => takenMs(b) - takenMs(a))[0];
 
 /** A backup may be newer than what members said before it. */
 const identifiedWithinMs = 60_000;
@@ -71,6 +72,18 @@ export async function newestIntactOf(
       cluster,
     );
   }
+}
+
+/** What the newest backup of a cluster found in its database, by its manifest. */
+export function newestFinds(backups: readonly KeptBackup[], cluster: Omit<Identity, 'targets'>) {
+  const { clusterId, revision, askedMs } = cluster;
+  const [newest] = backups
+    .filter(({ manifest }) => manifest.clusterId === clusterId && !manifest.survivor)
+    .filter((backup) => takenMs(backup) <= askedMs)
+    .toSorted((a, b) => takenMs(b) - takenMs(a));
+  if (newest === undefined || isOfAnother(newest, revision, askedMs)) return undefined;
+  const { takenAt, lostKeys, staleMembers } = newest.manifest;
+  return { takenAt, lostKeys, staleMembers };
 }
 
 /**

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { codeOf, DrillError, type ExitCode, explained, messageOf } from '../../lib/errors.ts';
 import { amount, count } from '../../report/format.ts';
 import { openSnapshot } from '../snapshot/open-snapshot.ts';
-import { manifestPath, readManifest, type Manifest } from './manifest.ts';
+import { isWhole, manifestPath, readManifest, type Manifest } from './manifest.ts';
 import { hasSameOrigin } from './same-origin.ts';
 
 /** A backup is removed if neither rule keeps it; without any rule, none is removed. */
@@ -58,7 +58,7 @@ const counted = (
   nowMs: number,
 ): KeptBackup[] =>
   earlier(backups, taken, nowMs)
-    .filter(({ isComplete, manifest }) => isComplete && !manifest.survivor)
+    .filter(({ isComplete, manifest }) => isComplete && isWhole(manifest))
     .slice(0, Math.max(last, taken.manifest.survivor ? 1 : 0));
 
 /** The backups of the cluster up to `taken`, newest first. */
@@ -224,4 +224,4 @@ async function manifestOrNone(path: string): Promise<Manifest | undefined> {
   }
 }
 
-const takenMs = ({ manifest }: KeptBackup): number => Date.parse(manifest.takenAt);
+export const takenMs = ({ manifest }: KeptBackup): number => Date.parse(manifest.takenAt);

@@ -23,8 +23,6 @@ export interface Backup {
   readonly comparison?: DataComparison;
   /** The version to which a downgrade is enabled. */
   readonly downgradeTo?: string;
-  /** How many members the database has, but not the member list. Only since 3.6, which lists them after a restart. */
-  readonly staleMembers?: number;
   /** The snapshot contains objects of Kubernetes. */
   readonly isOfKubernetes?: true;
 }
@@ -66,13 +64,17 @@ export async function takeBackup(request: BackupRequest): Promise<Backup> {
     const summary = await readBack(source, part);
     if (summary.revision < known.revision) throw lags(source, summary.revision, known);
     if (summary.alarms.some(({ alarm }) => alarm === 'CORRUPT')) throw corrupt(source);
-    const comparison = request.cluster && (await compareData(source, summary, request.cluster));
+    const comparison = request.cluster
+      ? await compareData(source, summary, request.cluster)
+      : undefined;
     const file = nameOf(takenAt, summary.revision);
     const members = await membersIn(summary, source);
     const staleMembers = minorOf(status.version) < 6 ? 0 : summary.members.length - members.length;
     const manifest: Manifest = {
       ...manifestOf({ ...summary, members }, status, known),
       ...(request.known === undefined && { survivor: true }),
+      ...(comparison?.lostKeys && { lostKeys: comparison.lostKeys }),
+      ...(staleMembers > 0 && { staleMembers }),
       file,
       takenAt,
       verifiedAt: now().toISOString(),
@@ -96,7 +98,6 @@ export async function takeBackup(request: BackupRequest): Promise<Backup> {
       manifest,
       ...(comparison && { comparison }),
       ...(downgradeTo && { downgradeTo }),
-      ...(staleMembers > 0 && { staleMembers }),
       ...(summary.kubernetes && { isOfKubernetes: true }),
     };
   } catch (error) {

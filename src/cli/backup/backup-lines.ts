@@ -4,6 +4,7 @@ import type { DataComparison } from '../../backup/take/compare-data.ts';
 import type { Manifest } from '../../backup/take/manifest.ts';
 import { listed } from '../../lib/listed.ts';
 import { amount } from '../../report/format.ts';
+import { lacksKeys } from '../../report/lacks-keys.ts';
 
 export function backupLine(manifest: Manifest): string {
   const { keys, revision, sizeBytes, member, clusterId, etcdVersion, acknowledgedRevision } =
@@ -32,6 +33,9 @@ export function comparisonLines(comparison: DataComparison | undefined): string[
     ...notCompared.concat(neverCompared).map((each) => `  data not compared: ${each}`),
   ];
 }
+
+export const lostLines = ({ lostKeys }: Manifest): string[] =>
+  lostKeys ? [`  WARNING: it ${lacksKeys(lostKeys)}. An older backup may have them`] : [];
 
 /** A downgrade is restored with the keys. */
 export const downgradeLines = (downgradeTo: string | undefined): string[] =>

@@ -2,15 +2,17 @@ import type { Backup } from '../../backup/take/take-backup.ts';
 import { restoreAgain } from '../../etcd/stale-entries.ts';
 import { DrillError, exitCode } from '../../lib/errors.ts';
 import { amount } from '../../report/format.ts';
+import { lacksKeys } from '../../report/lacks-keys.ts';
 import { backupLine, comparisonLines, downgradeLines } from './backup-lines.ts';
 
 /** Prints the new backup even if removing old ones fails. JSON is one document, with what was removed. */
 export async function reportAndRotate(
-  { path, manifest, comparison, downgradeTo, staleMembers }: Backup,
+  { path, manifest, comparison, downgradeTo }: Backup,
   json: boolean,
   rotate: (removed: string[]) => Promise<unknown>,
   print: (text: string) => void,
 ): Promise<void> {
+  const { staleMembers, lostKeys } = manifest;
   if (!json)
     print(
       [
@@ -23,7 +25,7 @@ export async function reportAndRotate(
     );
   const removed: string[] = [];
   try {
-    if (comparison?.lostKeys) throw incomplete(comparison.lostKeys);
+    if (lostKeys) throw incomplete(lostKeys);
     await rotate(removed);
   } finally {
     if (json)
@@ -40,6 +42,6 @@ const staleLine = (count: number): string =>
 /** The file is kept, because etcd has nothing better to give. */
 const incomplete = (lostKeys: number): DrillError =>
   new DrillError(
-    `The new backup lacks ${amount(lostKeys, 'key')} that etcd still counts, so no older backup was removed. A compaction can lose keys that one transaction deleted and rewrote (https://github.com/etcd-io/etcd/issues/22376), and a read of such a key ends the member. Copy the older backups to another folder. Then restart the members one by one, and write the keys again; an older backup has their earlier values, for \`drill recover --from\`.`,
+    `The new backup ${lacksKeys(lostKeys)}, so no older backup was removed. A compaction can lose keys that one transaction deleted and rewrote (https://github.com/etcd-io/etcd/issues/22376), and a read of such a key ends the member. Copy the older backups to another folder. Then restart the members one by one, and write the keys again; an older backup has their earlier values, for \`drill recover --from\`.`,
     exitCode.violated,
   );

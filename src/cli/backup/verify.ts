@@ -2,10 +2,18 @@ import minorOf from 'semver/functions/minor.js';
 import { resolve } from 'node:path';
 import { type VerifiedBackup, verifyBackup } from '../../backup/take/verify-backup.ts';
 import { command, json } from '../command.ts';
+import { exitCode } from '../../lib/errors.ts';
 import { amount } from '../../report/format.ts';
 import { print, say } from '../screen.ts';
 import { skipHashCheck } from '../restore/restore-flags.ts';
-import { ageText, alarmText, backupLine, downgradeLines, sizeText } from './backup-lines.ts';
+import {
+  ageText,
+  alarmText,
+  backupLine,
+  downgradeLines,
+  lostLines,
+  sizeText,
+} from './backup-lines.ts';
 import { kubernetesLines } from './kubernetes-lines.ts';
 
 export default command({
@@ -19,13 +27,14 @@ export default command({
   ],
   exitCodes: {
     0: 'The backup is intact',
-    1: 'The backup does not match its manifest',
+    1: 'The backup does not match its manifest, or lacks keys that etcd had lost',
     3: 'The file is damaged or not a snapshot',
   },
   run: async ({ file, json: asJson, 'skip-hash-check': isAccepted }) => {
     const verified = await verifyBackup(resolve(file), { skipHashCheck: isAccepted });
     if (asJson) print(JSON.stringify(verified, null, 2));
     else say(...verifiedLines(verified));
+    return verified.manifest?.lostKeys ? exitCode.violated : exitCode.held;
   },
 });
 
@@ -62,5 +71,6 @@ export function verifiedLines({ summary, manifest }: VerifiedBackup): string[] {
     // Old manifests have no alarms, but the file does.
     `  ${backupLine({ ...manifest, alarms: [...summary.alarms] })}`,
     `  taken ${manifest.takenAt}, ${ageText(ageMs)}; matches its manifest`,
+    ...lostLines(manifest),
   ];
 }

@@ -11,7 +11,7 @@ import { defaultQuotaBytes } from '../../etcd/quota.ts';
 import { canBump, usualBump } from '../../etcd/restore-tool.ts';
 import { quoted } from '../../lib/advice.ts';
 import { amount } from '../../report/format.ts';
-import { ageText, sizeText } from '../backup/backup-lines.ts';
+import { ageText, lostLines, sizeText } from '../backup/backup-lines.ts';
 import { kubernetesLines } from '../backup/kubernetes-lines.ts';
 import { rawRisks } from '../backup/verify.ts';
 import { program } from '../screen.ts';
@@ -200,6 +200,7 @@ function originLines(manifest: SettledRestore['manifest']): string[] {
   const age = ageText(Date.now() - Date.parse(manifest.takenAt));
   return [
     `  taken ${manifest.takenAt}, ${age}: later writes are lost${manifest.survivor ? ', and perhaps the last ones before, because no leader confirmed its data' : ''}`,
+    ...lostLines(manifest),
   ];
 }
 

@@ -29,6 +29,7 @@ import { slowDisk } from './rules/slow-disk.ts';
 import { slowNetwork } from './rules/slow-network.ts';
 import { space } from './rules/space.ts';
 import { starvedCpu } from './rules/starved-cpu.ts';
+import { storedData } from './rules/stored-data.ts';
 import { stranger } from './rules/stranger.ts';
 import { timeouts } from './rules/timeouts.ts';
 import { tls } from './rules/tls.ts';
@@ -41,6 +42,7 @@ export const rules = {
   'active-alarm': activeAlarm,
   'different-data': differentData,
   'unhealthy-member': unhealthyMember,
+  'stored-data': storedData,
   restarts,
   'leader-changes': leaderChanges,
   'never-started': neverStarted,

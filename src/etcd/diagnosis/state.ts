@@ -263,6 +263,14 @@ export const clusterState = z.object({
     .optional(),
   /** When the newest known backup was taken; null if there is none. */
   backupAt: z.string().nullable().optional(),
+  /** What the newest backup found in the database, even if that makes it unusable. */
+  backupFinds: z
+    .object({
+      takenAt: z.string(),
+      lostKeys: z.number().optional(),
+      staleMembers: z.number().optional(),
+    })
+    .optional(),
   isBackupUnread: z.literal(true).optional(),
   /** The folder of the backups, if one was named. */
   backupFolder: z.string().optional(),

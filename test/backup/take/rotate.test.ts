@@ -6,7 +6,13 @@ import type { Manifest } from '../../../src/backup/take/manifest.ts';
 import { readRetention } from '../../../src/backup/take/read-retention.ts';
 import { exitCode } from '../../../src/lib/errors.ts';
 import { expired, type KeptBackup, rotate } from '../../../src/backup/take/rotate.ts';
-import { isOfAnother, newestIntactOf, newestOf } from '../../../src/backup/take/newest-backup.ts';
+import {
+  isOfAnother,
+  newestBackup,
+  newestFinds,
+  newestIntactOf,
+  newestOf,
+} from '../../../src/backup/take/newest-backup.ts';
 import { goldenSnapshot, temporaryFolder, written } from '../../fixtures/snapshots.ts';
 
 const dayMs = 86_400_000;
@@ -72,6 +78,11 @@ describe('expired backups', () => {
     expect(names(backups, undefined, '1')).toEqual(['1 days', '10 days']);
     expect(names(backups, '1h', undefined)).toEqual(['1 days', '10 days']);
     expect(names([kept(0), ...backups.slice(1)], undefined, '2')).toEqual(['10 days']);
+  });
+
+  test('a backup that lacks keys takes no place of another one', () => {
+    const lacking = kept(1, { manifest: manifest(1, { lostKeys: 1 }) });
+    expect(names([kept(0), lacking, kept(2), kept(3)], undefined, '2')).toEqual(['3 days']);
   });
 
   test('never include a survivor with newer data than the one just taken', () => {
@@ -327,4 +338,15 @@ test('another job may remove an expired backup first', async () => {
   const taken = { path: pathOf(1), manifest: manifest(1) };
   const removed = await rotate(folder.path, taken, { last: 2 }, nowMs, asOtherJob);
   expect(removed).toEqual([`${pathOf(20)}.json`]);
+});
+
+test('a backup that lacks keys does not count as the newest one, but its finds do', () => {
+  const of = (days: number, over: Partial<Manifest>) =>
+    kept(days, { manifest: manifest(days, over) });
+  const others = [of(-1, {}), of(1, { survivor: true }), of(1, { clusterId: 'c2' }), kept(3)];
+  const backups = [...others, of(2, { lostKeys: 5 })];
+  const cluster = { clusterId: 'c1', revision: 9, askedMs: nowMs };
+  expect(newestBackup(backups, nowMs, 'c1')?.path).toBe('3 days');
+  expect(newestFinds(backups, cluster)?.lostKeys).toBe(5);
+  expect(newestFinds(backups, { ...cluster, revision: 8 })).toBeUndefined();
 });

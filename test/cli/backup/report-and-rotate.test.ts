@@ -59,11 +59,12 @@ test.each([
 });
 
 test('removes no older backup if etcd has lost keys', async () => {
-  const comparison = { same: [], different: [], notCompared: [], lostKeys: 1 };
+  const lacking = { ...manifest, lostKeys: 1 };
   const rotate = () => Promise.reject(new Error('rotated'));
   await expect(
-    reportAndRotate({ ...backup, comparison }, false, rotate, () => undefined),
-  ).rejects.toThrow('lacks 1 key that etcd still counts');
+    reportAndRotate({ ...backup, manifest: lacking }, false, rotate, () => undefined),
+  ).rejects.toThrow('lacks 1 key that etcd still counted');
+  expect(verifiedLines({ summary, manifest: lacking }).at(-1)).toContain('WARNING: it lacks 1 key');
 });
 
 test.for([
@@ -79,7 +80,7 @@ test.for([
 
 test.for([3, undefined])('warns of stale members in the database: %s', async (staleMembers) => {
   const told: string[] = [];
-  const taken = { ...backup, ...(staleMembers && { staleMembers }) };
+  const taken = { ...backup, manifest: { ...manifest, staleMembers } };
   await reportAndRotate(
     taken,
     false,

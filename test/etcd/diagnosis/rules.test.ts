@@ -82,6 +82,7 @@ const healthy: ClusterState = {
   hasAuth: true,
   certificates: [{ whose: 'the certificate of m1', endsAt: '2027-01-10T00:00:00.000Z' }],
   backupAt: startedAt,
+  backupFinds: { takenAt: startedAt },
 };
 
 const m2 = (changed: Partial<MemberState>): Partial<ClusterState> => ({
@@ -914,6 +915,11 @@ const broken: readonly [string, Partial<ClusterState>, RegExp][] = [
     /m2 would not come back from a restart: the disk .* is full.*do not restart m2/,
   ],
   ['data-files', m2({ lacksSpareLog: true }), /m2 will exit .*Restart m2 now/],
+  [
+    'stored-data',
+    { backupFinds: { takenAt, staleMembers: 1 } },
+    /has 1 member that the cluster did not list.*Restore again/,
+  ],
   ['no-fsync', m2({ commandLine: ['--unsafe-no-fsync=true'] }), /m2 is set to .*a power cut/],
   ['learner', m2({ isLearner: true }), /m2 is a learner.*refuses to hash.*member promote m2-id/],
   [
@@ -4451,3 +4457,21 @@ test('without its settings, only syncs show that a member does not run with `--u
   expect(judge({ settings: undefined, activity: undefined })).toHaveProperty('unseen');
   expect(judge({ settings: { 'unsafe-no-fsync': '1' } })).toHaveProperty('problems');
 });
+
+test('lost keys are a failure until all members have restarted', () => {
+  const lost = { ...healthy, backupFinds: { takenAt, lostKeys: 2 } };
+  const restarted = { startedAtMs: Date.parse(takenAt) + 1 };
+  expect(firstOf('stored-data', { ...lost, ...m2(restarted) })).toMatchObject({
+    severity: 'failure',
+    why: expect.stringMatching(/lacks 2 keys .* ends the member/),
+  });
+  expect(firstOf('stored-data', { ...lost, ...all(restarted) })?.severity).toBe('warning');
+});
+
+test.for([
+  { backupFinds: undefined },
+  { backupAt: null },
+  { backupAt: '2026-01-08T00:00:00.000Z' },
+])('stored data is not checked without a recent backup: %j', (changed) =>
+  expect(rules['stored-data']({ ...healthy, ...changed })).toHaveProperty('unseen'),
+);

@@ -1,19 +1,19 @@
 import { drillCommand } from '../commands.ts';
 import { hasOtherData, mostAgreeing } from '../most-agreeing.ts';
 import { judged, type Rule } from '../rule.ts';
+import type { ClusterState } from '../state.ts';
 
 const dayMs = 86_400_000;
 
 /** Only backups of drill are known, in the folder that was named. */
 export const backup: Rule = (state) => {
-  const { backupAt, backupFolder, takenAt = '' } = state;
+  const { backupAt, backupFolder } = state;
   if (backupAt === undefined) return { unseen: 'backups' };
-  const isRecent = backupAt !== null && Date.parse(takenAt) - Date.parse(backupAt) < dayMs;
   const right = hasOtherData(state) ? mostAgreeing(state) : [];
   // The cluster file may lead to a member with wrong data.
   const source = right.length > 0 ? { ...state, members: right, clusterFile: undefined } : state;
   return judged(
-    isRecent
+    isRecent(backupAt, state)
       ? []
       : [
           {
@@ -30,3 +30,6 @@ export const backup: Rule = (state) => {
       'whether the newest backup is intact, because this user may not read it',
   );
 };
+
+export const isRecent = (at: string | null | undefined, { takenAt = '' }: ClusterState): boolean =>
+  Date.parse(takenAt) - Date.parse(at ?? '') < dayMs;

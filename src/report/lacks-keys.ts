@@ -1,0 +1,5 @@
+import { amount } from './format.ts';
+
+/** About a backup of a cluster whose index has keys that its database has lost. */
+export const lacksKeys = (lostKeys: number): string =>
+  `lacks ${amount(lostKeys, 'key')} that etcd still counted`;
