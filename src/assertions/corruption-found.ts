@@ -7,7 +7,7 @@ import { versionAt } from '../facts/versions.ts';
 import { formatDuration } from '../lib/duration.ts';
 import { exitCode } from '../lib/errors.ts';
 import type { JournalEventOf } from '../record/journal/events.ts';
-import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
+import { eventsOf, observed, type RecordedRun } from '../record/journal/recorded-run.ts';
 import type { Violation } from '../record/verdict.ts';
 import { defineCheck, type Findings, measurement } from './assertion.ts';
 import { exitReason, isAboutDamage, isAboutSystem } from './evidence/exit-reason.ts';
@@ -115,6 +115,8 @@ function hadAlarm(run: RecordedRun, sinceMs: number, untilMs: number): boolean {
     ({ t, name, data }) => name === 'alarm' && data['alarm'] === 'CORRUPT' && isMeanwhile(t),
   );
   if (recorded.length > 0) return recorded.some(({ member }) => member === undefined);
+  const lists = observed(run, 'final-state').filter(({ t }) => isMeanwhile(t));
+  if (lists.some(({ alarms }) => `${alarms}`.includes('CORRUPT'))) return true;
   for (const { invokedMs, outcome } of run.history.operations())
     if (outcome.status !== 'ok' && isMeanwhile(invokedMs))
       if (outcome.error.message.includes('corrupt cluster')) return true;

@@ -316,3 +316,17 @@ test.each([
   ];
   expect(judge(runOf({ events })).status).toBe(status);
 });
+
+test.for([
+  [['CORRUPT of eb48'], 'inconclusive'],
+  [['NOSPACE of eb48'], 'violated'],
+] as const)('with the alarms %j in the final state, the check is %s', ([alarms, status]) => {
+  const final: JournalEvent = {
+    type: 'observation',
+    t: 9000,
+    name: 'final-state',
+    member: 'm1',
+    data: { alarms: [...alarms] },
+  };
+  expect(judge(runOf({ events: [...damage(), final] })).status).toBe(status);
+});
