@@ -2,6 +2,7 @@ import type { AlertSpan, RuleActivity, Setup } from '../facts/alerts.ts';
 import { setups } from '../facts/alerts.ts';
 import { formatDuration } from '../lib/duration.ts';
 import { type Outage, silentIn } from './lasting-outage.ts';
+import { leftToOthers } from './not-checked.ts';
 import { keptLabels, partsOf, rangesOf } from './promql.ts';
 import type { FileRule } from './read-rules.ts';
 import {
@@ -218,11 +219,7 @@ function mustFire(rule: Rule, one: RuleTest, wrong: During, all: readonly RuleTe
     return { state: 'open', text: `${text}, but also for a healthy second cluster`, why: mixesUp };
   const why = missing ?? unratedIn(rule) ?? tooLateIn(rule);
   if (why !== undefined) return { state: 'open', text, why };
-  const needsMember = test.id === 'quorum-lost' && one.silentOutages?.includes('all');
-  return {
-    state: 'right',
-    text: needsMember ? `${text}; all members down need another rule` : text,
-  };
+  return { state: 'right', text: joined(text, leftToOthers(rule, one)) };
 }
 
 const mixesUp = 'it may mix up clusters that differ only in `cluster`';

@@ -1,5 +1,6 @@
-import type { Rule } from './judge-rule.ts';
+import type { Rule, RuleTest } from './judge-rule.ts';
 import { labelQueries } from './setups.ts';
+import { metricsOf } from './tests.ts';
 
 /** What rules that passed their tests still assume about the user's members. */
 export const notChecked = (rules: readonly Pick<Rule, 'expr' | 'limit'>[]): string[] => [
@@ -12,3 +13,18 @@ export const notChecked = (rules: readonly Pick<Rule, 'expr' | 'limit'>[]): stri
       `that \`limit: ${limit}\` is enough for your members. If a rule has more alerts, Prometheus drops all of them.`,
   ),
 ];
+
+/** What a rule misses although it fired in this test. Teams often split one subject among several rules. */
+export function leftToOthers(
+  { expr }: Pick<Rule, 'expr'>,
+  { test, silentOutages = [] }: Pick<RuleTest, 'test' | 'silentOutages'>,
+): string | undefined {
+  // etcd compares the size of the file with the quota.
+  if (test.id === 'space-full' && metricsOf(expr).some((name) => name.includes('size_in_use')))
+    return 'a file that is full of unused space needs another rule';
+  if (test.id === 'member-down' && silentOutages.includes('two'))
+    return 'two members down need another rule';
+  return test.moves?.test('up') && silentOutages.includes('all')
+    ? 'all members down need another rule'
+    : undefined;
+}

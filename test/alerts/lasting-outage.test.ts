@@ -76,10 +76,10 @@ test.for([
   expect(silentIn(expr, of, ['all', 'only-up'])).toBe(mustFire ? all : undefined);
 });
 
-test('a warning about one member gets no note about all members', () => {
+test('a warning about one member gets a note if it is silent with all members down', () => {
   const fired = tested('member-down', down, spans, { silentOutages: ['all'] });
   const found = worst(down, fired, ...silentTests(down));
-  expect(found).toMatchObject({ state: 'right', text: expect.stringMatching(/after its end$/) });
+  expect(found).toMatchObject({ state: 'right', text: expect.stringMatching(/after its end; all members down need another rule$/) });
 });
 
 test('rules about the leader are checked, too', () => {

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { notChecked } from '../../src/alerts/not-checked.ts';
+import { leftToOthers, notChecked } from '../../src/alerts/not-checked.ts';
+import { alertTests } from '../../src/alerts/tests.ts';
 
 test('names the labels that rules select, and each limit once', () => {
   const rules = [2, 2, 0].map((limit) => ({ expr: 'up{env="prod"} == 0', limit }));
@@ -8,4 +9,22 @@ test('names the labels that rules select, and each limit once', () => {
     expect.stringContaining('`limit: 2` is enough'),
   ]);
   expect(notChecked([{ expr: 'etcd_server_has_leader == 0', limit: 0 }])).toEqual([]);
+});
+
+test.for([
+  ['member-down', 'count(up == 0) == 1', ['two', 'all'], 'two members down need another rule'],
+  ['member-down', 'count(up == 1) < 3', ['all'], 'all members down need another rule'],
+  ['member-down', 'up == 0', ['none'], undefined],
+  ['disk-slow', 'etcd_disk_x > 1 and up == 1', ['two', 'all'], undefined],
+  [
+    'space-full',
+    'etcd_mvcc_db_total_size_in_use_in_bytes > 1e8',
+    [],
+    'a file that is full of unused space needs another rule',
+  ],
+  ['space-full', 'etcd_mvcc_db_total_size_in_bytes > 1e8', [], undefined],
+  ['space-unused', 'etcd_mvcc_db_total_size_in_use_in_bytes < 1e8', [], undefined],
+] as const)('says what is left after %s with `%s`', ([id, expr, silentOutages, left]) => {
+  const one = { test: alertTests.find((each) => each.id === id)!, silentOutages };
+  expect(leftToOthers({ expr }, one)).toBe(left);
 });
