@@ -10,6 +10,7 @@ import { readCluster } from '../etcd/diagnosis/read-cluster.ts';
 import { readPrefixes } from '../etcd/diagnosis/read-prefixes.ts';
 import { type ClusterState, clusterState } from '../etcd/diagnosis/state.ts';
 import { readDowngrade } from '../etcd/upgrade/read-downgrade.ts';
+import { readV2Keys } from '../etcd/upgrade/read-v2-keys.ts';
 import { DrillError, type ExitCode, exitCode, explained } from '../lib/errors.ts';
 import { readText } from '../lib/read-text.ts';
 import { describeIssue } from '../lib/schema-issue.ts';
@@ -102,6 +103,7 @@ async function read(given: Flags): Promise<ClusterState> {
     ...(await readDowngrade(state, voter)),
     ...(prefixes && { prefixes }),
     ...backup,
+    ...((await readV2Keys(answering)) === 'some' && { v2Keys: 'some' as const }),
     ...(given.backup && { backupFolder: given.backup }),
   };
 }

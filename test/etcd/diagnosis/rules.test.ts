@@ -964,6 +964,7 @@ const broken: readonly [string, Partial<ClusterState>, RegExp][] = [
     /talk to other members without TLS/,
   ],
   ['authentication', { hasAuth: false, needsCertificate: false }, /may read and delete everything/],
+  ['backup', { v2Keys: 'some' }, /the v2 API has keys, which no backup contains/],
   ['backup', { backupAt: null }, /drill backup --to backups --endpoints 10\.0\.0\.1:2379/],
   ['defragmentation', m2(doing({ defragmentations: 1, answers: slow })), /m2 defragmented/],
   [

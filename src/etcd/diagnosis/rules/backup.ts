@@ -1,6 +1,6 @@
 import { drillCommand } from '../commands.ts';
 import { hasOtherData, mostAgreeing } from '../most-agreeing.ts';
-import { judged, type Rule } from '../rule.ts';
+import { judged, type Problem, type Rule } from '../rule.ts';
 import type { ClusterState } from '../state.ts';
 
 const dayMs = 86_400_000;
@@ -12,9 +12,10 @@ export const backup: Rule = (state) => {
   const right = hasOtherData(state) ? mostAgreeing(state) : [];
   // The cluster file may lead to a member with wrong data.
   const source = right.length > 0 ? { ...state, members: right, clusterFile: undefined } : state;
+  const v2 = state.v2Keys === 'some' ? [withoutV2Keys] : [];
   return judged(
     isRecent(backupAt, state)
-      ? []
+      ? v2
       : [
           {
             severity: 'warning',
@@ -24,11 +25,18 @@ export const backup: Rule = (state) => {
               : 'Name the folder of your backups with `--backup`, or take one',
             commands: [drillCommand(source, ['backup', '--to', backupFolder ?? 'backups'])],
           },
+          ...v2,
         ],
     `the newest backup is of ${backupAt}`,
     state.isBackupUnread === true &&
       'whether the newest backup is intact, because this user may not read it',
   );
+};
+
+const withoutV2Keys: Problem = {
+  severity: 'warning',
+  why: 'the v2 API has keys, which no backup contains unless etcd runs with `--experimental-enable-v2v3`',
+  remedy: 'To save them, stop one member, copy its data directory, and start it again',
 };
 
 export const isRecent = (at: string | null | undefined, { takenAt = '' }: ClusterState): boolean =>
