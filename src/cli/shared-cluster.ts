@@ -19,7 +19,7 @@ import {
 } from '../cluster/attached/identify-members.ts';
 import { timeoutsOf } from '../cluster/attached/member-timeouts.ts';
 import { type SurveyedMember, survey } from '../cluster/attached/survey.ts';
-import { warningsFor, whyNotWrite } from '../cluster/attached/warnings.ts';
+import { requireLinks, warningsFor, whyNotWrite } from '../cluster/attached/warnings.ts';
 import { type ClusterSpec, parseClusterSpec } from '../cluster/spec.ts';
 import { printSteps } from '../docker/setup/print-steps.ts';
 import type { Login } from '../etcd/diagnosis/commands.ts';
@@ -94,7 +94,7 @@ export async function requireRoom(
   if (reason !== undefined) throw new DrillError(reason);
 }
 
-/** Requires a backup, and somebody who wants `what` to happen to the cluster in the file `path`. */
+/** Requires a backup, intact links, and somebody who wants `what` to happen to the cluster in the file `path`. */
 export async function agree(
   what: string,
   path: string,
@@ -102,6 +102,7 @@ export async function agree(
   flags: GuestFlags,
 ): Promise<void> {
   await requireBackup(members, path, flags);
+  await requireLinks(members);
   const name = clusterName(path);
   const addresses = members.map(({ target }) => target.address).join(', ');
   const notices = members.flatMap(({ notice }) => notice ?? []);

@@ -9,7 +9,7 @@ import {
   requireHealthy,
   requirePossible,
 } from '../cluster/attached/guard-faults.ts';
-import { whyNotWrite } from '../cluster/attached/warnings.ts';
+import { requireLinks, whyNotWrite } from '../cluster/attached/warnings.ts';
 import type { SurveyedMember } from '../cluster/attached/survey.ts';
 import { readHealth } from '../cluster/health.ts';
 import { openClient } from '../etcd/client.ts';
@@ -84,14 +84,16 @@ async function readScraped(...[condition, pauses]: Parameters<typeof read>): Pro
   return value === undefined ? reading : { state: 'no data', value };
 }
 
-/** Asks the guard that precedes every fault. */
+/** Asks the guards that precede every fault. */
 async function healthProblem(members: readonly SurveyedMember[]): Promise<string | undefined> {
   await using clients = new AsyncDisposableStack();
   const asked = members.map(({ name, target }) => ({
     name,
     health: () => readHealth(clients.use(openClient(target))),
   }));
-  return await requireHealthy(asked).then(() => undefined, messageOf);
+  return await requireHealthy(asked)
+    .then(() => requireLinks(members))
+    .then(() => undefined, messageOf);
 }
 
 /** Checks a plan that starts its own cluster, whose members are m1, m2 and so on. */

@@ -79,7 +79,10 @@ test.for([
 test('a warning about one member gets a note if it is silent with all members down', () => {
   const fired = tested('member-down', down, spans, { silentOutages: ['all'] });
   const found = worst(down, fired, ...silentTests(down));
-  expect(found).toMatchObject({ state: 'right', text: expect.stringMatching(/after its end; all members down need another rule$/) });
+  expect(found).toMatchObject({
+    state: 'right',
+    text: expect.stringMatching(/after its end; all members down need another rule$/),
+  });
 });
 
 test('rules about the leader are checked, too', () => {
