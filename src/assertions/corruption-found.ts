@@ -116,7 +116,7 @@ function hadAlarm(run: RecordedRun, sinceMs: number, untilMs: number): boolean {
   );
   if (recorded.length > 0) return recorded.some(({ member }) => member === undefined);
   const lists = observed(run, 'final-state').filter(({ t }) => isMeanwhile(t));
-  if (lists.some(({ alarms }) => `${alarms}`.includes('CORRUPT'))) return true;
+  if (lists.some(({ alarms }) => alarms?.join().includes('CORRUPT'))) return true;
   for (const { invokedMs, outcome } of run.history.operations())
     if (outcome.status !== 'ok' && isMeanwhile(invokedMs))
       if (outcome.error.message.includes('corrupt cluster')) return true;
