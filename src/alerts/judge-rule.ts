@@ -13,6 +13,7 @@ import {
   missedRestarts,
   missingIn,
   type RunValues,
+  summedIn,
   tooYoungFor,
   unplannedElection,
   unratedIn,
@@ -217,7 +218,7 @@ function mustFire(rule: Rule, one: RuleTest, wrong: During, all: readonly RuleTe
   if (when && !missing) return { state: 'part', text: `${text}, but it is silent ${when}` };
   if (one.activity.some(({ spans }) => spans.some((span) => isFiring(span) && !isOwn(span))))
     return { state: 'open', text: `${text}, but also for a healthy second cluster`, why: mixesUp };
-  const why = missing ?? unratedIn(rule) ?? tooLateIn(rule);
+  const why = missing ?? unratedIn(rule) ?? summedIn(rule) ?? tooLateIn(rule);
   if (why !== undefined) return { state: 'open', text, why };
   return { state: 'right', text: joined(text, leftToOthers(rule, one)) };
 }

@@ -12,7 +12,7 @@ import {
 } from './promql.ts';
 import { promDurationMs, promSeconds } from './read-rules.ts';
 import { everySeconds } from './setups.ts';
-import { weighsTotals } from './totals.ts';
+import { sumsOnlySizes, weighsTotals } from './totals.ts';
 
 /** What expressions returned during a run. Those without any result are missing. */
 export type RunValues = ReadonlyMap<string, ExpressionValues>;
@@ -93,6 +93,12 @@ const isYoung = (expr: string, ageMs: number): boolean =>
 export const unratedIn = ({ expr }: Rule): string | undefined =>
   weighsTotals(expr)
     ? 'without `rate()` it looks at all time since the start, so it may be silent on an older cluster'
+    : undefined;
+
+/** The test has no database that is half full, where such a rule would fire. */
+export const summedIn = ({ expr }: Rule): string | undefined =>
+  sumsOnlySizes(expr)
+    ? 'it seems to compare the sum of all members with the quota of one'
     : undefined;
 
 /** A rule about the leader may be right to fire if the test had more elections than it causes. */
