@@ -1,6 +1,11 @@
 import { writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { isReadable, newestFinds, newestIntactOf } from '../backup/take/newest-backup.ts';
+import {
+  isReadable,
+  newestFinds,
+  newestIntactOf,
+  withSafeTargets,
+} from '../backup/take/newest-backup.ts';
 import { backupsIn } from '../backup/take/rotate.ts';
 import { machinesIn } from '../cluster/attached/machines.ts';
 import { BrokenCluster, ifBroken } from '../etcd/broken-cluster.ts';
@@ -96,6 +101,7 @@ async function read(given: Flags): Promise<ClusterState> {
     machineOf: await machinesIn(given.on, process.env),
   });
   const backup = await newestBackupOf(state, answering, given.backup ?? 'backups');
+  // A sample may include a lost key.
   const prefixes = voter && !backup.backupFinds?.lostKeys && (await readPrefixes(voter));
   return {
     ...state,
@@ -114,13 +120,9 @@ async function newestBackupOf(
   folder: string,
 ) {
   const backups = await backupsIn(resolve(folder)).catch(() => []);
-  const cluster = { clusterId, revision, askedMs: Date.now() };
+  const cluster = { clusterId, revision, askedMs: Date.now(), targets };
   const backupFinds = newestFinds(backups, cluster);
-  // Reading a lost key would end the member.
-  const newest = await newestIntactOf(backups, {
-    ...cluster,
-    targets: backupFinds?.lostKeys ? [] : targets,
-  });
+  const newest = await newestIntactOf(backups, withSafeTargets(backups, cluster));
   const isBackupUnread = newest !== undefined && !(await isReadable(newest.path));
   return {
     backupAt: newest?.manifest.takenAt ?? null,

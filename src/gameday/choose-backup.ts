@@ -4,6 +4,7 @@ import {
   newerWithoutManifest,
   newestBackup,
   newestOf,
+  withSafeTargets,
   withSubfolders,
 } from '../backup/take/newest-backup.ts';
 import { backupsIfAny, type KeptBackup } from '../backup/take/rotate.ts';
@@ -14,7 +15,7 @@ import { lacksKeys } from '../report/lacks-keys.ts';
 /** The newest backup of the cluster in a folder. Throws if it is unusable, because an older one says nothing about it. */
 export async function requireNewest(
   folder: string,
-  cluster: Identity,
+  identity: Identity,
   isOwn: boolean,
 ): Promise<KeptBackup> {
   const folders = await withSubfolders(folder);
@@ -22,6 +23,7 @@ export async function requireNewest(
     folders.map((each) => backupsIfAny(each, exitCode.inconclusive)),
   );
   const all = byFolder.flat();
+  const cluster = withSafeTargets(all, identity);
   const backups = await (isOwn ? likeFirstFolder : withoutTwins)(byFolder, cluster);
   const found = await backupToRehearse(backups, cluster, isOwn);
   if (found === undefined) {

@@ -86,6 +86,10 @@ export function newestFinds(backups: readonly KeptBackup[], cluster: Omit<Identi
   return { takenAt, lostKeys, staleMembers };
 }
 
+/** Older backups still have the keys that a cluster has lost, and reading one of those would end the member. */
+export const withSafeTargets = (backups: readonly KeptBackup[], cluster: Identity): Identity =>
+  newestFinds(backups, cluster)?.lostKeys ? { ...cluster, targets: [] } : cluster;
+
 /**
  * A folder and its subfolders: some tools make one for each snapshot. An unreadable subfolder is skipped unless its name
  * suggests backups.

@@ -34,6 +34,8 @@ export async function hasOtherHistory(
       isOther ||= differs === true;
     } catch (error) {
       if (!(error instanceof EtcdError || error instanceof DrillError)) throw error;
+      // The read may have ended the member, as one of a lost key does. It would end the next one, too.
+      if (error instanceof EtcdError && error.kind === 'lost') break;
       if (error.message.includes('future revision'))
         isOther ||= await endsBefore(manifest.revision, client);
     }
