@@ -4,12 +4,20 @@ import type { EtcdAdmin } from './admin.ts';
 
 export type ListingAdmin = Pick<EtcdAdmin, 'users' | 'leases' | 'rolesOf' | 'permissionsOf'>;
 
-/** Users, roles and leases make no revision, and so are in no hash. */
-export async function readUnhashed(admin: ListingAdmin): Promise<string[]> {
-  // This goes through the log, so the member has caught up when it lists its leases.
-  const users = await admin.users();
-  const leases = await admin.leases();
-  return [...users.map(userEntry), ...leases.map(leaseEntry), ...(await readGrants(admin, users))];
+/** Users, roles and leases make no revision, and so are in no hash. Use one reader for all members of a comparison. */
+export function unhashedReader(): (admin: ListingAdmin) => Promise<string[]> {
+  let sample: readonly string[] | undefined;
+  return async (admin) => {
+    // This goes through the log, so the member has caught up when it lists its leases.
+    const users = await admin.users();
+    sample ??= users.toSorted().slice(0, mostUsers);
+    const leases = await admin.leases();
+    return [
+      ...users.map(userEntry),
+      ...leases.map(leaseEntry),
+      ...(await readGrants(admin, sample)),
+    ];
+  };
 }
 
 /** Each user and each role costs an entry in the log. */
@@ -19,8 +27,7 @@ export const mostUsers = 100;
  * Each member decides for itself whether a write is allowed, so different grants lead to different keys. AuthStatus would
  * be cheaper, but it goes through the log, and members before 3.5 do not know it.
  */
-async function readGrants(admin: ListingAdmin, all: readonly string[]): Promise<string[]> {
-  const users = all.toSorted().slice(0, mostUsers);
+async function readGrants(admin: ListingAdmin, users: readonly string[]): Promise<string[]> {
   const granted = await Promise.all(users.map((user) => admin.rolesOf(user).catch(ifDeleted)));
   // Releases differ in what they list for root, which may do everything.
   const roles = [...new Set(granted.flat())].filter((role) => role !== 'root');
@@ -89,6 +96,8 @@ export async function findLacking<Member>(
   );
 }
 
-/** The same for users and leases. */
-export const compareUnhashed = (admins: readonly ListingAdmin[]) =>
-  findLacking(admins, (admin) => readUnhashed(admin).catch(() => undefined));
+/** The same for users, roles and leases. */
+export function compareUnhashed(admins: readonly ListingAdmin[]) {
+  const read = unhashedReader();
+  return findLacking(admins, (admin) => read(admin).catch(() => undefined));
+}

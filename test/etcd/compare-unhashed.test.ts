@@ -49,3 +49,12 @@ test('asks for the roles of at most 100 users', async () => {
   await compareUnhashed([{ ...admin, users, rolesOf: async (user) => (asked.push(user), []) }]);
   expect(asked).toHaveLength(100);
 });
+
+test('one user more does not change whose roles are compared', async () => {
+  const users = Array.from({ length: 105 }, (_, n) => `u${n}`);
+  const having = (names: string[]) => ({ ...admin, users: async () => names });
+  expect(await compareUnhashed([having(users), having(['a', ...users])])).toEqual([
+    ['the user "a"'],
+    [],
+  ]);
+});

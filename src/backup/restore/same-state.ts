@@ -1,6 +1,6 @@
 import { openAdmin, patientMs } from '../../etcd/admin.ts';
 import type { EtcdClient } from '../../etcd/client.ts';
-import { findLacking, readUnhashed, userEntry } from '../../etcd/compare-unhashed.ts';
+import { findLacking, unhashedReader, userEntry } from '../../etcd/compare-unhashed.ts';
 import { askForAccess } from '../../etcd/diagnosis/read-access.ts';
 import { DrillError, exitCode } from '../../lib/errors.ts';
 import { readUserNames } from '../snapshot/cluster-state.ts';
@@ -14,7 +14,8 @@ import { notComparable } from './not-comparable.ts';
  */
 export async function requireSameState(clients: readonly EtcdClient[]): Promise<void> {
   if (clients.length === 1) return;
-  const lacking = await findLacking(clients, stateOf);
+  const read = unhashedReader();
+  const lacking = await findLacking(clients, (client) => stateOf(client, read));
   const lacks = lacking.findIndex((entries) => entries?.length);
   const [entry] = lacking[lacks] ?? [];
   if (entry === undefined) return;
@@ -43,7 +44,10 @@ const accessOf = (hasAuth: boolean, users: readonly string[]): string[] => [
   ...users.map(userEntry),
 ];
 
-const stateOf = (client: EtcdClient): Promise<string[]> =>
+const stateOf = (
+  client: EtcdClient,
+  readUnhashed: ReturnType<typeof unhashedReader>,
+): Promise<string[]> =>
   answerOf(client, async () => {
     const admin = openAdmin(client);
     const alarms = await admin.alarms(patientMs);

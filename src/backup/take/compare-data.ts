@@ -1,7 +1,7 @@
 import { openAdmin } from '../../etcd/admin.ts';
 import { type EtcdClient, openClient } from '../../etcd/client.ts';
 import { inAnotherCluster } from '../../etcd/by-cluster.ts';
-import { findLacking, mostUsers, readUnhashed, userEntry } from '../../etcd/compare-unhashed.ts';
+import { findLacking, mostUsers, unhashedReader, userEntry } from '../../etcd/compare-unhashed.ts';
 import { askForAccess } from '../../etcd/diagnosis/read-access.ts';
 import type { Silence } from '../../etcd/explain-silence.ts';
 import type { FoundCluster, FoundMember } from '../../etcd/find-members.ts';
@@ -168,6 +168,7 @@ async function lackedBy(own: FoundMember, others: readonly FoundMember[], authEn
   const asked = [own, ...others].filter(({ status }) => status.leader !== undefined);
   if (asked.length < 2 || !asked.includes(own)) return [];
   await using clients = new AsyncDisposableStack();
+  const readUnhashed = unhashedReader();
   const lacking = await findLacking(
     asked.map(({ target }) => clients.use(openClient(target))),
     async (client) => {
