@@ -127,7 +127,8 @@ export function readRules(path: string): RuleFile {
             .reduce((sum, { everyMs }) => sum + everyMs, 0),
           ...(whole !== expr && { readsRecorded: true }),
           ...(keepsMs && { keepsMs }),
-          limit: Math.max(0, Number(limit ?? 0)),
+          // Prometheus reads `1_000` as a number, and refuses the file if it is none.
+          limit: Math.max(0, Number(String(limit).replaceAll('_', '')) || 0),
           ...(severity !== undefined && { severity }),
           annotations: JSON.stringify(one['annotations'] ?? {}),
           labels: JSON.stringify({ ...ofGroup, ...one.labels }),

@@ -139,11 +139,13 @@ async function checkedLater(stage: Stage): Promise<string> {
   const { drill, fault } = stage;
   if (isOwnDrill(stage)) return ' (its targets and the quorum are checked when it runs)';
   const { external = [], isControl } = drill === undefined ? {} : await settleDrill(stage);
-  if (isControl) return ' (with the settings of its control, it is expected to fail)';
   const names = fault === undefined ? external.map(({ kind }) => kind.name) : [fault];
-  return names.some((name) => faultNamed(name).needs.includes('in the kernel'))
-    ? ' (what it needs of the kernel is checked when it runs)'
-    : '';
+  const notes = [
+    isControl && 'with the settings of its control, it is expected to fail',
+    names.some((name) => faultNamed(name).needs.includes('in the kernel')) &&
+      'what it needs of the kernel is checked when it runs',
+  ].filter(Boolean);
+  return notes.length > 0 ? ` (${notes.join('; ')})` : '';
 }
 
 function checkConditions(

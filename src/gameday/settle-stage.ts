@@ -66,7 +66,9 @@ export async function settleDrill(stage: Stage): Promise<SettledDrill> {
         values: parameters,
         isControl:
           control !== undefined &&
-          Object.entries(control.set).every(([name, value]) => String(set[name]) === value),
+          Object.entries(readParameters(drill, table, [], control.set)).every(
+            ([name, value]) => !(name in control.set) || parameters[name] === value,
+          ),
         external: external && settled(external, { parameters }),
         forEtcd: found && external ? etcdSettings({ ...found, drill, parameters }) : [],
       }),

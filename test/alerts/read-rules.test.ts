@@ -41,6 +41,7 @@ test('reads the alerts of a rule file', () => {
 
 test('a rule has the `limit` of its group', () => {
   expect(read(`${groups}  limit: 2\n`).alerts).toMatchObject([{ limit: 2 }]);
+  expect(read(`${groups}  limit: 1_000\n`).alerts).toMatchObject([{ limit: 1000 }]);
 });
 
 test('refuses keys beside `groups` as Prometheus does, but not the namespace of Mimir', () => {

@@ -143,6 +143,11 @@ test.for([
   expect(point?.what.includes('it is expected to fail')).toBe(isControl);
 });
 
+test('knows a control in another spelling', async () => {
+  const [point] = await checkOwnCluster(planOf({ drill: 'latency', set: { rtt: '3.2s' } }), 3);
+  expect(point?.what).toMatch(/expected to fail; what it needs of the kernel/);
+});
+
 test('a drill takes as long as it holds its fault, and some more', async () => {
   expect(await durationOf(planOf({ drill: 'kill', for: '3m' }))).toBe(200_000);
 });

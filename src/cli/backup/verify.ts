@@ -52,7 +52,9 @@ export function verifiedLines({ summary, manifest }: VerifiedBackup): string[] {
     version ||
     (isYoung ? `not yet recorded, cluster version ${summary.clusterVersion}` : 'etcd 3.5 or older');
   const whole = [
-    summary.isRaw ? `${path} can be read` : `${path} is intact`,
+    summary.isRaw
+      ? `${path} can be read`
+      : `${path} is ${manifest?.lostKeys ? 'incomplete' : 'intact'}`,
     ...(summary.isRaw ? rawRisks.map((risk) => `  ${risk}`) : []),
     `  sha256 ${sha256}${summary.isRaw ? '' : ' (without the last 32 bytes)'}`,
     `  storage format: ${format}`,

@@ -4476,3 +4476,8 @@ test.for([
 ])('stored data is not checked without a recent backup: %j', (changed) =>
   expect(rules['stored-data']({ ...healthy, ...changed })).toHaveProperty('unseen'),
 );
+
+test('a backup has the keys of the v2 API if they are stored in v3', () => {
+  const emulating = all({ commandLine: ['--experimental-enable-v2v3'] });
+  expect(rules.backup({ ...healthy, ...emulating, v2Keys: 'some' })).toHaveProperty('passed');
+});

@@ -1,3 +1,4 @@
+import { hasSetting } from '../../upgrade/rules/removed-flags.ts';
 import { drillCommand } from '../commands.ts';
 import { hasOtherData, mostAgreeing } from '../most-agreeing.ts';
 import { judged, type Problem, type Rule } from '../rule.ts';
@@ -12,7 +13,8 @@ export const backup: Rule = (state) => {
   const right = hasOtherData(state) ? mostAgreeing(state) : [];
   // The cluster file may lead to a member with wrong data.
   const source = right.length > 0 ? { ...state, members: right, clusterFile: undefined } : state;
-  const v2 = state.v2Keys === 'some' ? [withoutV2Keys] : [];
+  const isInV3 = state.members.some((each) => hasSetting(each, 'experimental-enable-v2v3'));
+  const v2 = state.v2Keys === 'some' && !isInV3 ? [withoutV2Keys] : [];
   return judged(
     isRecent(backupAt, state)
       ? v2
