@@ -28,7 +28,7 @@ export function* revisions(file: SnapshotFile, last?: number): Generator<StoredR
     last === undefined ? undefined : keyOf(last + 1),
   )) {
     const isTombstone = key.length === markedBytes && key[markedBytes - 1] === tombstoneMark;
-    if (!isTombstone && key.length !== revisionBytes)
+    if ((!isTombstone && key.length !== revisionBytes) || !hasRevisionFormat(key))
       throw damaged(path, `0x${key.toString('hex')} in its bucket \`key\` is not a revision`);
     const revision = Number(key.readBigUInt64BE(0));
     const kv = decodeKeyValue(value);
@@ -50,6 +50,10 @@ export function* liveKeys(file: SnapshotFile): Generator<StoredKeyValue, void> {
     if (isNewest && !isTombstone) yield kv;
 }
 
+/** etcd panics on another separator, and on a negative number. */
+const hasRevisionFormat = (key: Buffer): boolean =>
+  key[8] === separator && key.readInt8(0) >= 0 && key.readInt8(9) >= 0;
+
 function keyOf(revision: number): Buffer {
   const key = Buffer.alloc(8);
   key.writeBigUInt64BE(BigInt(revision));
@@ -59,4 +63,5 @@ function keyOf(revision: number): Buffer {
 /** Main and sub revision, eight bytes each, with an underscore between them. */
 const revisionBytes = 17;
 const markedBytes = 18;
+const separator = '_'.charCodeAt(0);
 const tombstoneMark = 't'.charCodeAt(0);

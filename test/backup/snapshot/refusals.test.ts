@@ -249,6 +249,15 @@ describe('rejects an inconsistent database with a valid hash', () => {
       (db) => db.writeUInt8(Number(tag), item + 17),
       'the record of revision 10 is unreadable',
     ]),
+    ...Object.entries({
+      'a negative main part': '800000000000000a5f0000000000000000',
+      'another separator': '000000000000000a4f0000000000000000',
+      'a negative sub part': '000000000000000a5f8000000000000000',
+    }).map(([what, key]): [string, (database: Buffer) => void, string] => [
+      `a revision with ${what}`,
+      (db) => db.write(key, item, 'hex'),
+      `0x${key} in its bucket \`key\` is not a revision`,
+    ]),
     [
       'a record with the wrong revision',
       (db) => db.writeBigUInt64BE(99n, item),
