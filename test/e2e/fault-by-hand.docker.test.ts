@@ -80,17 +80,20 @@ test('a fault whose effect could not be seen does not pass', async () => {
 test('`drill fault heal --all` reverts every fault and starts members that are down', async () => {
   await using held = await injectPartition();
   await docker(['kill', `drill-${run}-m3`]);
+  await docker(['exec', `drill-${run}-m2-net`, 'pkill', '-STOP', '-x', 'etcd']);
   const { exitCode, stdout } = await drill(['fault', 'heal', '--all', '--on', run]);
   expect(exitCode).toBe(0);
   expect(stdout.split('\n')).toEqual([
     `reverted ${held.fault}: Cut off m1 from m2 and m3 (peer traffic)`,
+    'm2: resumed',
     'm3: started',
   ]);
   const injected = await held.ended;
   expect(injected.exitCode, injected.stdout + injected.stderr).toBe(2);
-  expect((await drill(['fault', 'heal', '--all', '--on', run])).stdout).toBe(
-    `nothing to revert on ${run}`,
-  );
+  expect(await drill(['fault', 'heal', '--all', '--on', run])).toMatchObject({
+    stdout: `nothing to revert on ${run}`,
+    stderr: expect.stringContaining('Not checked: faults that drill did not inject'),
+  });
 });
 
 test.each([

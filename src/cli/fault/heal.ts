@@ -9,14 +9,17 @@ import { nearest } from '../../lib/parameters.ts';
 import { command } from '../command.ts';
 import { listRuns } from '../../cluster/pods/list-runs.ts';
 import { findRun, isClusterFile } from '../find-run.ts';
-import { say } from '../screen.ts';
+import { say, warnings } from '../screen.ts';
 import { flag } from '../flag.ts';
+
+const byHand =
+  'faults that drill did not inject, such as pasted commands of `--dry-run`. Revert those with the commands that it printed for that';
 
 export default command({
   flags: {
     fault: flag.argument('FAULT', 'Id of a fault; see `drill fault list --on RUN`'),
     on: flag.text('RUN', 'Choose the run, or a file of `drill attach`', { required: true }),
-    all: flag.switch('Revert every fault, resume paused members and start stopped ones'),
+    all: flag.switch('Revert all faults of drill, resume paused members and start stopped ones'),
   },
   run: async ({ fault, on, all }) => {
     if ((fault === undefined) !== all)
@@ -39,7 +42,9 @@ export default command({
     const { faults, members } = await revertRun(engine, run, fault);
     for (const each of faults) say(`reverted ${each.fault}: ${each.title}`);
     for (const { member, done } of members) say(`${member}: ${done}`);
-    if (faults.length + members.length === 0) say(`nothing to revert on ${run}`);
+    if (faults.length + members.length > 0) return;
+    say(`nothing to revert on ${run}`);
+    warnings.write(`Not checked: ${byHand}.\n`);
   },
 });
 

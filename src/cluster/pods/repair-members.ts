@@ -31,7 +31,7 @@ export async function repairMembers(engine: Engine, run: string): Promise<Repair
       return done === undefined ? [] : [{ member, done }];
     }),
   );
-  return repaired.flat();
+  return repaired.flat().toSorted((a, b) => a.member.localeCompare(b.member));
 }
 
 async function repair(
@@ -42,6 +42,7 @@ async function repair(
 ): Promise<string | undefined> {
   const info = await container.inspect();
   if (info.State.Paused) await unlessDone(container.unpause());
+  const wasStopped = info.State.Running && (await continued(engine, info));
   const usual = originalOptions(info);
   if (usual) {
     const create = (): Promise<Docker.Container> => engine.docker.createContainer(usual);
@@ -59,7 +60,14 @@ async function repair(
     await staysUp(engine, container);
     return 'restarted after a file system check';
   }
-  return info.State.Paused ? 'resumed' : undefined;
+  return info.State.Paused || wasStopped ? 'resumed' : undefined;
+}
+
+/** Whether etcd was stopped by a signal. Docker does not show that. */
+async function continued(engine: Engine, info: Docker.ContainerInspectInfo): Promise<boolean> {
+  await using session = await openSidecar(engine, info);
+  const count = await session.must('pkill -CONT --count --runstates T -x etcd || [ $? -eq 1 ]');
+  return Number(count) > 0;
 }
 
 /**
