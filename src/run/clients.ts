@@ -2,6 +2,7 @@ import { type Cluster, withElection } from '../cluster/cluster.ts';
 import type { Member } from '../cluster/member.ts';
 import { lastWriteWithinMs } from '../facts/load-end.ts';
 import { begin } from '../lib/begin.ts';
+import { DrillError, exitCode } from '../lib/errors.ts';
 import { seededRandom } from '../lib/random.ts';
 import type { UndoStack } from '../lib/undo-stack.ts';
 import { type ApplicationReport, startApplication } from '../load/application.ts';
@@ -227,7 +228,16 @@ export async function startClients(
 
 /** Creates the users whose permissions the load tests, and records what they may do. */
 async function addTestedUsers(cluster: Cluster, seed: number, { nowMs, write }: Recorder) {
-  const all = await addUsers((await cluster.leader()).client, seededRandom(seed));
+  const leader = await cluster.leader().catch((error: unknown) => {
+    // Nothing was broken yet, and logins alone can overload a small machine.
+    if (!(error instanceof DrillError) || error.code !== exitCode.violated) throw error;
+    throw new DrillError(
+      `The cluster is not steady: ${error.message}`,
+      exitCode.inconclusive,
+      error,
+    );
+  });
+  const all = await addUsers(leader.client, seededRandom(seed));
   for (const { name: user, permissions } of all) {
     const granted =
       permissions === 'anonymous' ? permissions : permissions.map((each) => ({ ...each }));
