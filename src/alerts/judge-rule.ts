@@ -9,6 +9,7 @@ import {
   dependenceOf,
   extrapolatedIn,
   flawOf,
+  labelTrapIn,
   miscountOf,
   missedRestarts,
   missingIn,
@@ -218,7 +219,7 @@ function mustFire(rule: Rule, one: RuleTest, wrong: During, all: readonly RuleTe
   if (when && !missing) return { state: 'part', text: `${text}, but it is silent ${when}` };
   if (one.activity.some(({ spans }) => spans.some((span) => isFiring(span) && !isOwn(span))))
     return { state: 'open', text: `${text}, but also for a healthy second cluster`, why: mixesUp };
-  const why = missing ?? unratedIn(rule) ?? summedIn(rule) ?? tooLateIn(rule);
+  const why = missing ?? unratedIn(rule) ?? summedIn(rule) ?? labelTrapIn(rule) ?? tooLateIn(rule);
   if (why !== undefined) return { state: 'open', text, why };
   return { state: 'right', text: joined(text, leftToOthers(rule, one)) };
 }

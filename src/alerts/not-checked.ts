@@ -1,4 +1,5 @@
 import type { Rule, RuleTest } from './judge-rule.ts';
+import { comparisonOf, groupedBy } from './promql.ts';
 import { labelQueries } from './setups.ts';
 import { metricsOf } from './tests.ts';
 
@@ -22,9 +23,20 @@ export function leftToOthers(
   // etcd compares the size of the file with the quota.
   if (test.id === 'space-full' && metricsOf(expr).some((name) => name.includes('size_in_use')))
     return 'a file that is full of unused space needs another rule';
+  if (test.id === 'space-full' && ignoresFullest(expr))
+    return 'a single full member needs another rule';
   if (test.id === 'member-down' && silentOutages.includes('two'))
     return 'two members down need another rule';
   return test.moves?.test('up') && silentOutages.includes('all')
     ? 'all members down need another rule'
     : undefined;
+}
+
+/** The test fills all members alike, but one that is full stops the writes of all. */
+function ignoresFullest(expr: string): boolean {
+  const { value = '', operator = '' } = comparisonOf(expr) ?? {};
+  const emptiest = operator.startsWith('>') ? /^[\s(]*(?:min|avg)\b/i : /^[\s(]*(?:max|avg)\b/i;
+  return (
+    emptiest.test(value) && !groupedBy(expr).some((label) => ['instance', 'pod'].includes(label))
+  );
 }

@@ -101,6 +101,19 @@ export const summedIn = ({ expr }: Rule): string | undefined =>
     ? 'it seems to compare the sum of all members with the quota of one'
     : undefined;
 
+/** What the labels of a rule may do to its alerts, although the test did not show it. */
+export function labelTrapIn({ expr, forMs, labels = '{}' }: Rule): string | undefined {
+  const varies = partsOf(expr).some((part) => part.kind === 'selector' && !ofState.test(part.expr));
+  if (forMs > 0 && varies && /\$value|\.Value\b/.test(labels))
+    return 'a label has `$value`, so `for` starts anew whenever the value changes; use an annotation';
+  const isPerMember =
+    !/\b(?:sum|count|min|max|avg|quantile|group|absent\w*)\b/i.test(expr) ||
+    groupedBy(expr).includes('instance');
+  return isPerMember && /"instance":"[^"{]*"/.test(labels)
+    ? 'its label `instance` may make the alerts of two members equal, and Prometheus then drops both'
+    : undefined;
+}
+
 /** A rule about the leader may be right to fire if the test had more elections than it causes. */
 export function unplannedElection(
   { expr }: Rule,

@@ -3,7 +3,7 @@ import { anyValue, type Interval } from './interval.ts';
 import type { Rule } from './judge-rule.ts';
 import { metricOf, selectorsOf } from './promql.ts';
 
-/** Why a rule that fired in its test would fire too late on a real cluster, or never. */
+/** Why a rule that fired in its test would fire at the wrong time on a real cluster, or never. */
 export const tooLateIn = (rule: Pick<Rule, 'expr' | 'forMs'>): string | undefined =>
   forCertificates(rule) ?? forSpace(rule.expr);
 
@@ -27,21 +27,31 @@ function forCertificates(rule: Pick<Rule, 'expr' | 'forMs'>): string | undefined
     : undefined;
 }
 
-/** That of the test. */
-const quotaBytes = 120 * 1024 ** 2;
+/** etcd's default quota, and the largest that it recommends. */
+const [usualQuota, largeQuota] = [2 * 1024 ** 3, 8 * 1024 ** 3];
 
-/** The test overshoots the quota, but etcd can refuse writes before the database reaches it. */
+/** As a share of the quota. */
+const empty = 1e-6;
+
+/** The test goes from an empty database to beyond its quota, but etcd can refuse writes before the quota is reached. */
 function forSpace(expr: string): string | undefined {
   const isQuota = (selector: string): boolean => metricOf(selector).endsWith('quota_backend_bytes');
   const isSize = (selector: string): boolean => metricOf(selector).includes('db_total_size');
   const selectors = selectorsOf(expr);
   if (!selectors.some(isQuota) || !selectors.some(isSize)) return undefined;
-  const valuesOf = (text: string, isClock: boolean): Interval => {
-    if (isClock) return anyValue;
-    if (isQuota(text)) return [quotaBytes, quotaBytes];
-    return isSize(text) ? [1, 0.995 * quotaBytes] : anyValue;
+  const mayFire = (quota: number, [least, most]: Interval): boolean => {
+    const valuesOf = (text: string, isClock: boolean): Interval => {
+      if (isClock) return anyValue;
+      if (isQuota(text)) return [quota, quota];
+      return isSize(text) ? [least * quota, most * quota] : anyValue;
+    };
+    return evaluate(expr, valuesOf, (text) => isQuota(text) || isSize(text)) !== undefined;
   };
-  return evaluate(expr, valuesOf, (text) => isQuota(text) || isSize(text)) === undefined
-    ? 'it cannot fire below 99.5% of the quota, and etcd may refuse writes before that'
+  if (!mayFire(usualQuota, [empty, 0.995]))
+    return 'it cannot fire below 99.5% of a quota of 2 GiB, and etcd may refuse writes before that';
+  // With a further condition, or if even an empty database may fire it, the calculation is too rough.
+  const isExact = !/\b(?:and|unless)\b/i.test(expr) && !mayFire(largeQuota, [empty, empty]);
+  return isExact && mayFire(largeQuota, [0.25, 0.25])
+    ? 'it already fires at a quarter of the quota; check the unit of its limit'
     : undefined;
 }

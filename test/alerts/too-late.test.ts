@@ -26,14 +26,19 @@ test.for([
   ['SIZE / QUOTA > 1', true],
   ['SIZE >= QUOTA or absent(QUOTA)', true],
   ['(1 - SIZE / QUOTA) * 100 < 0.2', true],
-  ['QUOTA - SIZE < 500', true],
+  ['QUOTA - SIZE < 1024 * 1024', true],
+  ['SIZE / QUOTA * 100 > 0.95', true],
+  ['1 - SIZE / QUOTA < 0.8', true],
+  ['SIZE / QUOTA > 0.5', false],
+  ['QUOTA - SIZE < 2e9', false],
+  ['SIZE / QUOTA > 0.2 and predict_linear(SIZE[1h], 3600) > QUOTA', false],
   ['(1 - SIZE / QUOTA) * 100 < 20', false],
   ['SIZE / QUOTA > 0.99', false],
   ['(last_over_time(SIZE[5m]) / last_over_time(QUOTA[5m])) * 100 > 95', false],
   ['predict_linear(SIZE[4h], 4 * 60 * 60) > QUOTA', false],
   ['SIZE + delta(SIZE[1h]) > QUOTA', false],
   ['SIZE > 8e9', false],
-] as const)('%s fires too late: %s', ([text, isLate]) => {
+] as const)('%s fires too late or too early: %s', ([text, isLate]) => {
   const expr = text
     .replaceAll('SIZE', 'etcd_mvcc_db_total_size_in_bytes')
     .replaceAll('QUOTA', 'etcd_server_quota_backend_bytes');
