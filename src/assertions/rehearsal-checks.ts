@@ -48,8 +48,16 @@ function restored(
 }
 
 /** A damaged file is refused before the run, so this records what was read. */
-function file({ snapshot: { isRaw, revisions, tombstones } }: Rehearsal): Findings {
+function file({ snapshot }: Rehearsal): Findings {
+  const { isRaw, revisions, tombstones, orphanedKeys } = snapshot;
   const counts = { revisions, tombstones };
+  if (orphanedKeys)
+    return {
+      violations: [
+        `Keys that never expire, because the file lacks their lease: ${count(orphanedKeys)}`,
+      ],
+      counts,
+    };
   if (!isRaw)
     return { held: `Checksum, pages and ${count(revisions)} revisions are correct`, counts };
   const skipped = `Pages and ${count(revisions)} revisions are correct; without a checksum, damaged values go unnoticed`;

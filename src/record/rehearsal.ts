@@ -26,6 +26,7 @@ const snapshot = z.object({
   keyBytes: z.int(),
   valueBytes: z.int(),
   leasedKeys: z.int(),
+  orphanedKeys: z.int().optional().describe('Keys whose lease is missing'),
   leases: z.int(),
   revisions: z.int().describe('Includes overwritten and deleted keys'),
   tombstones: z.int(),

@@ -105,6 +105,12 @@ describe('each check', () => {
       'The backup lacks 2 keys that etcd still counted',
     ],
     [
+      'file',
+      'violated',
+      rehearsedRun({ snapshot: { ...rehearsal.snapshot, orphanedKeys: 2 } }),
+      'Keys that never expire, because the file lacks their lease: 2',
+    ],
+    [
       'manifest',
       'not-exercised',
       rehearsedRun({ manifest: null }),

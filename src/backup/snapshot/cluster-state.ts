@@ -10,6 +10,7 @@ import { readBuckets } from './bolt/buckets.ts';
 import { walk } from './bolt/walk.ts';
 import type { BoltItem } from './bolt/node.ts';
 import { damaged } from './damaged.ts';
+import { bigVarint } from './key-value.ts';
 import type { SnapshotFile } from './snapshot-file.ts';
 
 /** What a snapshot has besides the keyspace. It lacks the id of the cluster. */
@@ -62,6 +63,15 @@ export function readUserNames({ database }: SnapshotFile): string[] {
   const root = readBuckets(database).get('authUsers');
   if (root === undefined) return [];
   return Array.from(walk(database, root, 'ascending'), ({ key }) => key.toString());
+}
+
+/** etcd takes the id from the first field of each record, not from its key. */
+export function readLeaseIds({ database }: SnapshotFile): Set<bigint> {
+  const root = readBuckets(database).get('lease');
+  if (root === undefined) return new Set();
+  const idIn = (record: Buffer): bigint =>
+    bigVarint(record.subarray(1, record.findIndex((byte, at) => at > 0 && byte < 0x80) + 1));
+  return new Set(walk(database, root, 'ascending').map(({ value }) => idIn(value)));
 }
 
 const revisionInHex = /^[0-7].{15}5f[0-7].{15}$/;

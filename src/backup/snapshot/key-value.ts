@@ -62,5 +62,5 @@ function varint(bytes: Buffer, start: number): { value: number; next: number } |
 }
 
 /** Lease ids use all 63 bits. */
-const bigVarint = (bytes: Buffer): bigint =>
+export const bigVarint = (bytes: Buffer): bigint =>
   bytes.reduceRight((value, byte) => (value << 7n) | BigInt(byte & 0x7f), 0n);

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { readSync } from 'node:fs';
 import { DrillError } from '../../lib/errors.ts';
 import type { Rehearsal } from '../../record/rehearsal.ts';
-import { readClusterState } from './cluster-state.ts';
+import { readClusterState, readLeaseIds } from './cluster-state.ts';
 import { isUsualPrefix, type Kubernetes, kubernetesReader, prefixIn } from './kubernetes.ts';
 import { prefixCounter, type PrefixCounts } from './prefixes.ts';
 import { revisions } from './revisions.ts';
@@ -81,6 +81,8 @@ async function summarize(
   const prefixes = prefixCounter(prefixDepth);
   const kubernetes = kubernetesReader();
   const roots: Buffer[] = [];
+  const leases = readLeaseIds(file);
+  let orphanedKeys = 0;
   // An empty etcd is at revision 1.
   const sums = {
     revision: 1,
@@ -101,6 +103,7 @@ async function summarize(
       sums.valueBytes += kv.value.length;
       const sizeBytes = kv.key.length + kv.value.length;
       if (kv.lease !== 0n) sums.leasedKeys += 1;
+      if (kv.lease !== 0n && !leases.has(kv.lease)) orphanedKeys += 1;
       prefixes.add(kv.key, sizeBytes);
       kubernetes.add(kv);
       const root = prefixIn(kv);
@@ -110,7 +113,12 @@ async function summarize(
   }
   const reader = roots.every(isUsualPrefix) ? kubernetes : await readerBelow(roots, path);
   const found = reader.read(memberNames);
-  return { ...sums, prefixes: prefixes.counts(), ...(found && { kubernetes: found }) };
+  return {
+    ...sums,
+    prefixes: prefixes.counts(),
+    ...(orphanedKeys > 0 && { orphanedKeys }),
+    ...(found && { kubernetes: found }),
+  };
 }
 
 /** Reads the file again: custom prefixes of API servers are known only after the first pass. */

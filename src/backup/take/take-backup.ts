@@ -23,6 +23,8 @@ export interface Backup {
   readonly comparison?: DataComparison;
   /** The version to which a downgrade is enabled. */
   readonly downgradeTo?: string;
+  /** How many keys have a lease that the file lacks. */
+  readonly orphanedKeys?: number;
   /** The snapshot contains objects of Kubernetes. */
   readonly isOfKubernetes?: true;
 }
@@ -92,12 +94,13 @@ export async function takeBackup(request: BackupRequest): Promise<Backup> {
       [manifestPath(named), manifestPath(path)],
       [named, path],
     ]);
-    const { downgradeTo } = summary;
+    const { downgradeTo, orphanedKeys } = summary;
     return {
       path,
       manifest,
       ...(comparison && { comparison }),
       ...(downgradeTo && { downgradeTo }),
+      ...(orphanedKeys && { orphanedKeys }),
       ...(summary.kubernetes && { isOfKubernetes: true }),
     };
   } catch (error) {

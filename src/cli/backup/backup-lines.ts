@@ -37,6 +37,13 @@ export function comparisonLines(comparison: DataComparison | undefined): string[
 export const lostLines = ({ lostKeys }: Manifest): string[] =>
   lostKeys ? [`  WARNING: it ${lacksKeys(lostKeys)}. An older backup may have them`] : [];
 
+export const orphanLines = (orphanedKeys: number | undefined): string[] =>
+  orphanedKeys
+    ? [
+        `  WARNING: it lacks the lease of ${amount(orphanedKeys, 'key')}. After a restore, such keys never expire: delete them, or back up another member`,
+      ]
+    : [];
+
 /** A downgrade is restored with the keys. */
 export const downgradeLines = (downgradeTo: string | undefined): string[] =>
   downgradeTo?.startsWith('3.4.')

@@ -3,11 +3,11 @@ import { restoreAgain } from '../../etcd/stale-entries.ts';
 import { DrillError, exitCode } from '../../lib/errors.ts';
 import { amount } from '../../report/format.ts';
 import { lacksKeys } from '../../report/lacks-keys.ts';
-import { backupLine, comparisonLines, downgradeLines } from './backup-lines.ts';
+import { backupLine, comparisonLines, downgradeLines, orphanLines } from './backup-lines.ts';
 
 /** Prints the new backup even if removing old ones fails. JSON is one document, with what was removed. */
 export async function reportAndRotate(
-  { path, manifest, comparison, downgradeTo }: Backup,
+  { path, manifest, comparison, downgradeTo, orphanedKeys }: Backup,
   json: boolean,
   rotate: (removed: string[]) => Promise<unknown>,
   print: (text: string) => void,
@@ -20,6 +20,7 @@ export async function reportAndRotate(
         `  ${backupLine(manifest)}`,
         ...comparisonLines(comparison),
         ...downgradeLines(downgradeTo),
+        ...orphanLines(orphanedKeys),
         ...(staleMembers ? [staleLine(staleMembers)] : []),
       ].join('\n'),
     );
@@ -30,7 +31,11 @@ export async function reportAndRotate(
   } finally {
     if (json)
       print(
-        JSON.stringify({ path, manifest, comparison, downgradeTo, staleMembers, removed }, null, 2),
+        JSON.stringify(
+          { path, manifest, comparison, downgradeTo, staleMembers, orphanedKeys, removed },
+          null,
+          2,
+        ),
       );
     else for (const name of removed) print(`removed ${name}`);
   }

@@ -12,6 +12,7 @@ import {
   backupLine,
   downgradeLines,
   lostLines,
+  orphanLines,
   sizeText,
 } from './backup-lines.ts';
 import { kubernetesLines } from './kubernetes-lines.ts';
@@ -59,6 +60,7 @@ export function verifiedLines({ summary, manifest }: VerifiedBackup): string[] {
     `  sha256 ${sha256}${summary.isRaw ? '' : ' (without the last 32 bytes)'}`,
     `  storage format: ${format}`,
     ...downgradeLines(summary.downgradeTo),
+    ...orphanLines(summary.orphanedKeys),
     ...kubernetesLines(summary.kubernetes),
   ];
   if (manifest === undefined)
