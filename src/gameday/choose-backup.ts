@@ -23,7 +23,7 @@ export async function requireNewest(
     folders.map((each) => backupsIfAny(each, exitCode.inconclusive)),
   );
   const all = byFolder.flat();
-  const cluster = withSafeTargets(all, identity);
+  const cluster = byFolder.reduce((safe, each) => withSafeTargets(each, safe), identity);
   const backups = await (isOwn ? likeFirstFolder : withoutTwins)(byFolder, cluster);
   const found = await backupToRehearse(backups, cluster, isOwn);
   if (found === undefined) {

@@ -1,4 +1,4 @@
-import { writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http2';
 import type { AddressInfo } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
@@ -52,6 +52,8 @@ test('no older backup is compared with a cluster that has lost keys', async () =
   const { ended, targets } = await fragileMembers();
   keep(folder.path, 1);
   keep(folder.path, 2, { lostKeys: 2 });
+  mkdirSync(`${folder.path}/twin`);
+  keep(`${folder.path}/twin`, 3, { revision: 99 });
   const cluster = { clusterId: 'c1', revision: 9, askedMs: Date.now(), targets };
   await expect(requireNewest(folder.path, cluster, false)).rejects.toThrow('lacks 2 keys');
   expect(ended).toEqual([]);
@@ -60,6 +62,8 @@ test('no older backup is compared with a cluster that has lost keys', async () =
 test('a read that may have ended a member is not sent to the next one', async () => {
   using folder = temporaryFolder();
   const { ended, targets } = await fragileMembers();
-  expect(await hasOtherHistory(keep(folder.path, 1), targets)).toBe(false);
+  await expect(hasOtherHistory(keep(folder.path, 1), targets)).rejects.toThrow(
+    'm1 closed the connection',
+  );
   expect(ended).toEqual(['m1']);
 });

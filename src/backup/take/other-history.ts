@@ -35,7 +35,12 @@ export async function hasOtherHistory(
     } catch (error) {
       if (!(error instanceof EtcdError || error instanceof DrillError)) throw error;
       // The read may have ended the member, as one of a lost key does. It would end the next one, too.
-      if (error instanceof EtcdError && error.kind === 'lost') break;
+      if (error instanceof EtcdError && error.kind === 'lost')
+        throw new DrillError(
+          `${target.member} closed the connection while drill compared its keys with ${path} (${error.details}), and may have exited. Read its log before you try again.`,
+          undefined,
+          error,
+        );
       if (error.message.includes('future revision'))
         isOther ||= await endsBefore(manifest.revision, client);
     }
