@@ -35,6 +35,8 @@ export function leftToOthers(
 /** The test fills all members alike, but one that is full stops the writes of all. */
 function ignoresFullest(expr: string): boolean {
   const { value = '', operator = '' } = comparisonOf(expr) ?? {};
+  // With several aggregations, or with `without`, the first word does not tell.
+  if (value.match(/\b(?:min|max|avg|sum|without)\b/gi)?.length !== 1) return false;
   const emptiest = operator.startsWith('>') ? /^[\s(]*(?:min|avg)\b/i : /^[\s(]*(?:max|avg)\b/i;
   return (
     emptiest.test(value) && !groupedBy(expr).some((label) => ['instance', 'pod'].includes(label))

@@ -105,11 +105,14 @@ export const summedIn = ({ expr }: Rule): string | undefined =>
 export function labelTrapIn({ expr, forMs, labels = '{}' }: Rule): string | undefined {
   const varies = partsOf(expr).some((part) => part.kind === 'selector' && !ofState.test(part.expr));
   if (forMs > 0 && varies && /\$value|\.Value\b/.test(labels))
-    return 'a label has `$value`, so `for` starts anew whenever the value changes; use an annotation';
+    return 'a label has `$value`, and `for` starts anew whenever that label changes; use an annotation';
   const isPerMember =
     !/\b(?:sum|count|min|max|avg|quantile|group|absent\w*)\b/i.test(expr) ||
     groupedBy(expr).includes('instance');
-  return isPerMember && /"instance":"[^"{]*"/.test(labels)
+  const isOne = matchersOf(expr).some(
+    ({ label, operator }) => label === 'instance' && operator === '=',
+  );
+  return isPerMember && !isOne && /"instance":"[^"{]*"/.test(labels)
     ? 'its label `instance` may make the alerts of two members equal, and Prometheus then drops both'
     : undefined;
 }

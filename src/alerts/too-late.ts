@@ -52,6 +52,6 @@ function forSpace(expr: string): string | undefined {
   // With a further condition, or if even an empty database may fire it, the calculation is too rough.
   const isExact = !/\b(?:and|unless)\b/i.test(expr) && !mayFire(largeQuota, [empty, empty]);
   return isExact && mayFire(largeQuota, [0.25, 0.25])
-    ? 'it already fires at a quarter of the quota; check the unit of its limit'
+    ? 'it already fires at a quarter of a quota of 8 GiB; check its limit, and the unit'
     : undefined;
 }

@@ -34,13 +34,16 @@ function operationOf(node: Node): string {
   return operation?.name ?? '';
 }
 
+const keepsMembers =
+  /\b(?:without\s*\((?![^)]*instance)|by\s*\([^)]*(?:instance|pod|node|host|member))/i;
+
 /** Whether the sizes of several members are added up, and compared with the quota of one. */
 export function sumsOnlySizes(expr: string): boolean {
   const textOf = ({ from, to }: Node): string => expr.slice(from, to);
   const sums = nodes(parse(expr))
     .filter((node) => node.name === 'AggregateExpr' && operationOf(node) === 'Sum')
     .map(textOf)
-    .filter((text) => !/\b(?:without|by\s*\([^)]*\b(?:instance|pod|node|host))\b/i.test(text));
+    .filter((text) => !keepsMembers.test(text));
   return (
     expr.includes('quota_backend_bytes') &&
     !/\bcount\b/i.test(expr) &&

@@ -3,6 +3,9 @@ import { down, firing, minute, silentTests, tested, worst } from '../fixtures/al
 
 test.for([
   ['sum by (cluster) (SIZE) / max by (cluster) (QUOTA) > 0.8', 'open'],
+  ['sum without (instance) (SIZE) / max without (instance) (QUOTA) > 0.8', 'open'],
+  ['sum without (job) (SIZE) / max without (job) (QUOTA) > 0.8', 'right'],
+  ['sum by (pod_name) (SIZE) / max by (pod_name) (QUOTA) > 0.8', 'right'],
   ['sum(SIZE) / sum(QUOTA) > 0.8', 'right'],
   ['sum by (instance) (SIZE) / max by (instance) (QUOTA) > 0.8', 'right'],
   ['sum(SIZE) / count(SIZE) / max(QUOTA) > 0.8', 'right'],

@@ -4480,4 +4480,6 @@ test.for([
 test('a backup has the keys of the v2 API if they are stored in v3', () => {
   const emulating = all({ commandLine: ['--experimental-enable-v2v3'] });
   expect(rules.backup({ ...healthy, ...emulating, v2Keys: 'some' })).toHaveProperty('passed');
+  const one = m2({ commandLine: ['--experimental-enable-v2v3'] });
+  expect(rules.backup({ ...healthy, ...one, v2Keys: 'some' })).toHaveProperty('problems');
 });

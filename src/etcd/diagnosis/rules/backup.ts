@@ -13,7 +13,7 @@ export const backup: Rule = (state) => {
   const right = hasOtherData(state) ? mostAgreeing(state) : [];
   // The cluster file may lead to a member with wrong data.
   const source = right.length > 0 ? { ...state, members: right, clusterFile: undefined } : state;
-  const isInV3 = state.members.some((each) => hasSetting(each, 'experimental-enable-v2v3'));
+  const isInV3 = state.members.every((each) => hasSetting(each, 'experimental-enable-v2v3'));
   const v2 = state.v2Keys === 'some' && !isInV3 ? [withoutV2Keys] : [];
   return judged(
     isRecent(backupAt, state)
