@@ -182,7 +182,7 @@ test('removes no older backup if etcd has lost a key in a compaction', async () 
   await own.perform({ kind: 'compact', revision: 3 }, { deadlineMs: 5000 });
   await expect(backUp()).rejects.toMatchObject({
     code: exitCode.violated,
-    message: expect.stringContaining('lacks 1 key that etcd still counts'),
+    message: expect.stringContaining('lacks 1 key that etcd still counted'),
   });
   expect(rotate).toHaveBeenCalledOnce();
   expect(readdirSync(folder.path)).toHaveLength(4);
