@@ -119,7 +119,7 @@ test.each<Case>([
     finds: ['unhealthy-member'],
     before: (cluster) => cluster.member('m2').stop(),
   },
-  { finds: ['no-fsync'], spec: { members: 1, extraFlags: ['--unsafe-no-fsync'] } },
+  { finds: ['no-fsync', 'no-fsync', 'no-fsync'], spec: { extraFlags: ['--unsafe-no-fsync'] } },
   {
     finds: ['space'],
     spec: { quotaBytes: 64 * mebibyte },
