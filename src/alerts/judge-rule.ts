@@ -1,6 +1,7 @@
 import type { AlertSpan, RuleActivity, Setup } from '../facts/alerts.ts';
 import { setups } from '../facts/alerts.ts';
 import { formatDuration } from '../lib/duration.ts';
+import { badTimingIn } from './bad-timing.ts';
 import { type Outage, silentIn } from './lasting-outage.ts';
 import { leftToOthers } from './not-checked.ts';
 import { keptLabels, partsOf, rangesOf } from './promql.ts';
@@ -23,7 +24,6 @@ import {
 } from './reasons.ts';
 import { type During, firingIn, isFiring, isOwn, soonMs, wasActive } from './spans.ts';
 import { type AlertTest, alertTests, metricsOf, mustBeSilent, testsThatMove } from './tests.ts';
-import { tooLateIn } from './too-late.ts';
 
 /** What a rule did in one test. */
 export interface RuleTest {
@@ -219,7 +219,8 @@ function mustFire(rule: Rule, one: RuleTest, wrong: During, all: readonly RuleTe
   if (when && !missing) return { state: 'part', text: `${text}, but it is silent ${when}` };
   if (one.activity.some(({ spans }) => spans.some((span) => isFiring(span) && !isOwn(span))))
     return { state: 'open', text: `${text}, but also for a healthy second cluster`, why: mixesUp };
-  const why = missing ?? unratedIn(rule) ?? summedIn(rule) ?? labelTrapIn(rule) ?? tooLateIn(rule);
+  const why =
+    missing ?? unratedIn(rule) ?? summedIn(rule) ?? labelTrapIn(rule) ?? badTimingIn(rule);
   if (why !== undefined) return { state: 'open', text, why };
   return { state: 'right', text: joined(text, leftToOthers(rule, one)) };
 }

@@ -355,7 +355,7 @@ test('an error counts even in a test that was run for another rule', () => {
   });
 });
 
-test('an alert that is only pending for the second cluster pages nobody', () => {
+test('a rule is still right if it is only pending for the second cluster', () => {
   const own = firing(2 * minute, 12 * minute);
   const pods = [own, { ...own, state: 'pending', labels: { cluster: 'neighbour' } } as const];
   const fired = tested('member-down', down, [own], { pods });

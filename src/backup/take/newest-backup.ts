@@ -11,8 +11,8 @@ import { type KeptBackup, takenMs } from './rotate.ts';
 import { verifyBackup } from './verify-backup.ts';
 
 /**
- * The newest complete and whole backup of a cluster; without `clusterId`, of any. One of
- * the future was taken with a wrong clock, so its age is unknown.
+ * The newest backup of a cluster that lacks nothing; without `clusterId`, of any cluster. One that is dated in the future
+ * was taken with a wrong clock, so its age is unknown.
  */
 export const newestBackup = (
   backups: readonly KeptBackup[],

@@ -54,7 +54,7 @@ const reconnectsWithinMs = 10_000;
 
 /** Throws if members that look healthy would lose their quorum with one more failure, because links are cut. */
 export async function requireLinks(members: readonly SurveyedMember[]): Promise<void> {
-  // It takes two followers.
+  // Only a link between two followers can be cut while all members look healthy.
   if (members.length < 3) return;
   const untilMs = performance.now() + reconnectsWithinMs;
   for (;;) {

@@ -4,7 +4,7 @@ import type { Rule } from './judge-rule.ts';
 import { metricOf, selectorsOf } from './promql.ts';
 
 /** Why a rule that fired in its test would fire at the wrong time on a real cluster, or never. */
-export const tooLateIn = (rule: Pick<Rule, 'expr' | 'forMs'>): string | undefined =>
+export const badTimingIn = (rule: Pick<Rule, 'expr' | 'forMs'>): string | undefined =>
   forCertificates(rule) ?? forSpace(rule.expr);
 
 /** The certificates of the test last only minutes, so a limit in the wrong unit fires there, too. */

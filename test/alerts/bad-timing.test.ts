@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { readRules } from '../../src/alerts/read-rules.ts';
-import { tooLateIn } from '../../src/alerts/too-late.ts';
+import { badTimingIn } from '../../src/alerts/bad-timing.ts';
 import { minute } from '../fixtures/alert-tests.ts';
 
 test.for([
@@ -19,7 +19,7 @@ test.for([
   ['cert_expiry - timestamp(cert_expiry) < 30d', 0, false],
   ['cert_expiry - time() < 1d12h', 0, false],
 ] as const)('%s for %i ms fires too late: %s', ([expr, forMs, isLate]) => {
-  expect(tooLateIn({ expr, forMs }) !== undefined).toBe(isLate);
+  expect(badTimingIn({ expr, forMs }) !== undefined).toBe(isLate);
 });
 
 test.for([
@@ -42,10 +42,10 @@ test.for([
   const expr = text
     .replaceAll('SIZE', 'etcd_mvcc_db_total_size_in_bytes')
     .replaceAll('QUOTA', 'etcd_server_quota_backend_bytes');
-  expect(tooLateIn({ expr, forMs: 0 }) !== undefined).toBe(isLate);
+  expect(badTimingIn({ expr, forMs: 0 }) !== undefined).toBe(isLate);
 });
 
 test('no rule of drill fires too late', () => {
   const { alerts } = readRules('compose/alerts.yaml');
-  expect(new Set(alerts.map(tooLateIn))).toEqual(new Set([undefined]));
+  expect(new Set(alerts.map(badTimingIn))).toEqual(new Set([undefined]));
 });
