@@ -181,3 +181,8 @@ test('counts the keys behind a proxy, whose members are unknown', async () => {
     lostKeys: 1,
   });
 });
+
+test('says that roles are not compared if there are more than 100 users', async () => {
+  const backup = { authEnabled: false, users: 101, roles: 1 };
+  expect((await compared([7, 7], [], [], { backup })).neverCompared).toBe('passwords and roles');
+});

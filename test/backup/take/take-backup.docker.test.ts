@@ -1,5 +1,5 @@
 import { execFileSync, spawn } from 'node:child_process';
-import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { globSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { once } from 'node:events';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
@@ -15,6 +15,7 @@ import { openAdmin } from '../../../src/etcd/admin.ts';
 import { openClient, type EtcdClient } from '../../../src/etcd/client.ts';
 import { startSingleEtcd, type SingleEtcd } from '../../fixtures/docker/single-etcd.ts';
 import { withStorageVersion } from '../../fixtures/docker/storage-version.ts';
+import { drill } from '../../fixtures/drill.ts';
 import { temporaryFolder } from '../../fixtures/snapshots.ts';
 
 let etcd: SingleEtcd;
@@ -186,4 +187,8 @@ test('removes no older backup if etcd has lost a key in a compaction', async () 
   });
   expect(rotate).toHaveBeenCalledOnce();
   expect(readdirSync(folder.path)).toHaveLength(4);
+  const verified = [];
+  for (const file of globSync(`${folder.path}/*.db`).toSorted())
+    verified.push((await drill(['backup', 'verify', file])).exitCode);
+  expect(verified).toEqual([exitCode.held, exitCode.violated]);
 });

@@ -89,3 +89,10 @@ test.for([3, undefined])('warns of stale members in the database: %s', async (st
   );
   expect(told.join().includes('3 members that the cluster does not list')).toBe(staleMembers === 3);
 });
+
+test('warns of keys whose lease is missing', async () => {
+  const told: string[] = [];
+  const print = (text: string) => told.push(text);
+  await reportAndRotate({ ...backup, orphanedKeys: 1 }, false, () => Promise.resolve([]), print);
+  expect(told.join()).toContain('WARNING: it lacks the lease of 1 key');
+});

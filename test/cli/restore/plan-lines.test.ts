@@ -141,6 +141,13 @@ test('says that a database would soon be full', () => {
   );
 });
 
+test('warns of a backup that lacks keys', () => {
+  const lacking = { ...manifest, lostKeys: 2 };
+  expect(planLines({ plan, summary, manifest: lacking, probed: [] }, flags)).toContainEqual(
+    expect.stringContaining('WARNING: it lacks 2 keys'),
+  );
+});
+
 test('says how old the backup is, and what its alarm needs', () => {
   const full = { ...summary, alarms: [{ memberId: '1', alarm: 'NOSPACE' as const }] };
   const { bump: _, ...plain } = plan;
