@@ -1,7 +1,8 @@
 import type { AlertSpan, RuleActivity, Setup } from '../facts/alerts.ts';
 import { setups } from '../facts/alerts.ts';
 import { formatDuration } from '../lib/duration.ts';
-import { badTimingIn } from './bad-timing.ts';
+import { lateForCertificates } from './certificate-timing.ts';
+import { type Filling, wrongSizeIn } from './filling-database.ts';
 import { type Outage, silentIn } from './lasting-outage.ts';
 import { leftToOthers } from './not-checked.ts';
 import { keptLabels, partsOf, rangesOf } from './promql.ts';
@@ -15,7 +16,6 @@ import {
   missedRestarts,
   missingIn,
   type RunValues,
-  summedIn,
   tooYoungFor,
   unplannedElection,
   unratedIn,
@@ -38,6 +38,8 @@ export interface RuleTest {
   readonly errors?: readonly { readonly setup: Setup; readonly reason: string }[];
   readonly values: RunValues;
   readonly silentOutages?: readonly Outage[] | undefined;
+  /** The made-up sizes at which it fires. */
+  readonly fillings?: readonly Filling[] | undefined;
   /** When a leader was elected. */
   readonly electionsMs: readonly number[];
   /** Each second in which this machine or the Docker host stalled: then a healthy cluster looks slow. */
@@ -220,7 +222,11 @@ function mustFire(rule: Rule, one: RuleTest, wrong: During, all: readonly RuleTe
   if (one.activity.some(({ spans }) => spans.some((span) => isFiring(span) && !isOwn(span))))
     return { state: 'open', text: `${text}, but also for a healthy second cluster`, why: mixesUp };
   const why =
-    missing ?? unratedIn(rule) ?? summedIn(rule) ?? labelTrapIn(rule) ?? badTimingIn(rule);
+    missing ??
+    unratedIn(rule) ??
+    labelTrapIn(rule) ??
+    wrongSizeIn(rule.expr, one.fillings) ??
+    lateForCertificates(rule);
   if (why !== undefined) return { state: 'open', text, why };
   return { state: 'right', text: joined(text, leftToOthers(rule, one)) };
 }

@@ -1,9 +1,10 @@
 import type { Observed } from '../record/journal/recorded-run.ts';
 import { queryBy, queryRange } from './prometheus.ts';
-import { groupedBy, metricOf, parse, selectorsIn } from './promql.ts';
+import { groupedBy, metricOf } from './promql.ts';
 import { narrowed } from './recording-rule.ts';
 import { everySeconds } from './setups.ts';
 import { type AlertTest, metricsOf } from './tests.ts';
+import { withSelectors } from './with-selectors.ts';
 
 export type Outage = Observed<'alert-outages'>['silent'][number];
 
@@ -38,26 +39,17 @@ export async function silentOutages(
   return silent;
 }
 
-/** What may follow a selector: a range, or else its delays. */
-const modifiers =
-  /^(?:\s*\[([^\]:]*)\]|(?:\s*(?:offset\s+-?\w+|@\s*(?:[\d.]+|(?:start|end)\s*\(\s*\))))*)/i;
-
 /** The expression as if `up` had never changed. */
-function during(whole: string, down: readonly string[], gone: readonly string[]): string {
-  // The definition of a recorded series cannot have an offset.
-  const expr = whole.replaceAll(/\)\s*offset\s+-?\w+/gi, ')');
-  return selectorsIn(parse(expr)).reduceRight((text, { from, to }) => {
-    const [before, selector, rest] = [text.slice(0, from), text.slice(from, to), text.slice(to)];
+const during = (expr: string, down: readonly string[], gone: readonly string[]): string =>
+  withSelectors(expr, ({ selector, range, delays }) => {
     const metric = metricOf(selector);
     if (/^(?:etcd|grpc|process|go|os)_/.test(metric))
-      return before + without(selector, gone) + rest;
-    if (metric !== 'up') return text;
-    const [after = '', range] = modifiers.exec(rest) ?? [];
+      return without(selector, gone) + (range ? `[${range}]` : '') + delays;
+    if (metric !== 'up') return undefined;
     // After `group_left`, bare parentheses would be a list of labels.
     const up = `abs(${always(without(selector, down))} or 0 * ${always(selector)})`;
-    return before + up + (range ? `[${range}:${everySeconds}s]` : '') + rest.slice(after.length);
-  }, expr);
-}
+    return range ? `${up}[${range}:${everySeconds}s]${delays}` : up;
+  });
 
 const always = (selector: string): string => `max_over_time(${selector}[7d] @ end())`;
 

@@ -12,7 +12,7 @@ import {
 } from './promql.ts';
 import { promDurationMs, promSeconds } from './read-rules.ts';
 import { everySeconds } from './setups.ts';
-import { sumsOnlySizes, weighsTotals } from './totals.ts';
+import { weighsTotals } from './totals.ts';
 
 /** What expressions returned during a run. Those without any result are missing. */
 export type RunValues = ReadonlyMap<string, ExpressionValues>;
@@ -93,12 +93,6 @@ const isYoung = (expr: string, ageMs: number): boolean =>
 export const unratedIn = ({ expr }: Rule): string | undefined =>
   weighsTotals(expr)
     ? 'without `rate()` it looks at all time since the start, so it may be silent on an older cluster'
-    : undefined;
-
-/** The test has no database that is half full, where such a rule would fire. */
-export const summedIn = ({ expr }: Rule): string | undefined =>
-  sumsOnlySizes(expr)
-    ? 'it seems to compare the sum of all members with the quota of one'
     : undefined;
 
 /** What the labels of a rule may do to its alerts, although the test did not show it. */

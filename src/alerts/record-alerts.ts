@@ -3,21 +3,10 @@ import { type Setup, setupNames } from '../facts/alerts.ts';
 import { allSettled } from '../lib/all-settled.ts';
 import { exitCode, messageOf } from '../lib/errors.ts';
 import { eventually, sleep } from '../lib/wait.ts';
-import { asJson, type JournalEvent } from '../record/journal/events.ts';
 import { warmUpMs } from './hold.ts';
-import { silentOutages, watchesMembers } from './lasting-outage.ts';
-import {
-  type AlertRule,
-  alertRules,
-  metricTypes,
-  patientMs,
-  query,
-  queryRange,
-  recordingRules,
-  type Series,
-} from './prometheus.ts';
-import { partsOf } from './promql.ts';
-import type { FileRule, RuleFile } from './read-rules.ts';
+import { type AlertRule, alertRules, patientMs, query, recordingRules } from './prometheus.ts';
+import type { RuleFile } from './read-rules.ts';
+import { type Journal, type Note, noteTo, recordValues } from './record-values.ts';
 import { type RunningPrometheus, runPrometheus } from './run-prometheus.ts';
 import { serveMetrics, type Targets } from './serve-metrics.ts';
 import { everySeconds, noticedWithinMs, prometheusConfig } from './setups.ts';
@@ -35,11 +24,6 @@ export interface AlertRecording extends AsyncDisposable {
   cleared(withinMs: number): Promise<void>;
   /** Ends the recording of alerts, and records the values that explain what the rules did. */
   explain(): Promise<void>;
-}
-
-interface Journal {
-  readonly nowMs: () => number;
-  readonly write: (event: JournalEvent) => void;
 }
 
 const everyMs = 3000;
@@ -113,13 +97,6 @@ export async function recordAlerts(
     [Symbol.asyncDispose]: () => running.disposeAsync(),
   };
 }
-
-type Note = (name: string, data: object) => void;
-
-const noteTo =
-  ({ nowMs, write }: Journal): Note =>
-  (name, data) =>
-    write({ type: 'observation', t: nowMs(), name, data: asJson(data) });
 
 const scraped = (
   url: string,
@@ -233,66 +210,3 @@ export async function errorsOf(
   }
   return errors;
 }
-
-const mostPoints = 120;
-
-/** What the parts of each rule were during the run: a rule is silent because of one of them. */
-async function recordValues(
-  { alerts }: RuleFile,
-  url: string,
-  startedMs: number,
-  journal: Journal,
-  signal: AbortSignal,
-): Promise<void> {
-  const { nowMs } = journal;
-  const note = noteTo(journal);
-  const originSeconds = (Date.now() - nowMs()) / 1000;
-  const to = Date.now() / 1000;
-  const from = originSeconds + startedMs / 1000;
-  const step = Math.max(everySeconds, Math.ceil((to - from) / mostPoints));
-  const types = await metricTypes(url);
-  const parts = new Set(alerts.flatMap(({ expr }) => partsOf(expr).map((part) => part.expr)));
-  for (const expr of parts) {
-    if (signal.aborted) return;
-    if (Number.isFinite(Number(expr))) continue;
-    const [least, most] = await Promise.all(
-      ['min', 'max'].map((of) =>
-        queryRange(url, `${of}(${expr}\n)`, { from, to, step }).catch(() => undefined),
-      ),
-    );
-    if (!least || !most) continue; // a number, or an expression that is only valid within another one
-    const points = pointsOf(least[0] ?? [], most[0] ?? [], originSeconds);
-    note('alert-values', { expr, type: types[expr], points });
-  }
-  // A subquery sees nothing until its first step.
-  await recordOutages(alerts, url, { from: Math.min(to, from + everySeconds), to, step }, note);
-}
-
-/** Exported for its test. */
-export async function recordOutages(
-  alerts: readonly Pick<FileRule, 'expr' | 'group' | 'index'>[],
-  url: string,
-  range: Parameters<typeof queryRange>[2],
-  note: Note,
-): Promise<void> {
-  for (const { expr, group, index } of alerts.filter((rule) => watchesMembers(rule.expr))) {
-    const silent = await silentOutages(url, expr, range).catch((error: unknown) => {
-      const reason = `when asked about a lasting outage, ${messageOf(error)}`;
-      note('alert-error', { rule: `${group}#${index}`, setup: 'hosts', reason });
-      return [];
-    });
-    note('alert-outages', { expr, silent });
-  }
-}
-
-/** The smallest and largest value at each time, in milliseconds since the start of the run. */
-const pointsOf = (least: Series, most: Series, originSeconds: number): number[][] =>
-  least.flatMap(([seconds, value], index) => {
-    const [, highest = value] = most[index] ?? [];
-    if (Number.isNaN(value)) return [];
-    return [[Math.round((seconds - originSeconds) * 1000), finite(value), finite(highest)]];
-  });
-
-/** JSON has no infinity. */
-const finite = (value: number): number =>
-  Math.max(-Number.MAX_VALUE, Math.min(Number.MAX_VALUE, value));

@@ -3,6 +3,7 @@ import { faultsOf } from '../facts/faults.ts';
 import { stallsOf } from '../facts/stalled.ts';
 import { stepsOf } from '../facts/steps.ts';
 import { observed, eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
+import { watchesSpace } from './filling-database.ts';
 import type { Rule, RuleTest } from './judge-rule.ts';
 import { watchesMembers } from './lasting-outage.ts';
 import { everySeconds, noticedWithinMs, type UnmatchedLabels, unmatchedLabels } from './setups.ts';
@@ -41,7 +42,10 @@ export function recordedTest(
   const isKnown = observed(journal, 'alerts-unknown').length === 0 && told.length > 0;
   if (activity.length === 0 || !isComplete || !isKnown) return [];
   const outages = observed(journal, 'alert-outages').find(({ expr }) => expr === rule.expr);
-  // Earlier versions of drill did not record this.
+  const isFull = test.id === 'space-full' && watchesSpace(rule.expr);
+  const fillings = observed(journal, 'alert-fillings').find(({ expr }) => expr === rule.expr);
+  // Earlier versions of drill did not record these.
+  if (!fillings && isFull) return [];
   if (!outages && test.moves?.test('up') && watchesMembers(rule.expr)) return [];
   // In its first evaluation, a rule may miss what another group records.
   const settledMs = (observed(journal, 'alert-rule')[0]?.t ?? 0) + 2.5 * everySeconds * 1000;
@@ -61,6 +65,7 @@ export function recordedTest(
       ),
       values: new Map(values.map((each) => [each.expr, each])),
       silentOutages: outages?.silent,
+      fillings: isFull ? fillings?.firing : undefined,
       electionsMs: eventsOf(journal, 'elected').map(({ t }) => t),
       stallsMs: stallsOf(journal).flatMap(({ fromMs, toMs }) =>
         toMs - fromMs >= leastStallMs

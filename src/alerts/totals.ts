@@ -33,21 +33,3 @@ function operationOf(node: Node): string {
   const operation = node.name === 'BinaryExpr' ? node.firstChild?.nextSibling : call?.firstChild;
   return operation?.name ?? '';
 }
-
-const keepsMembers =
-  /\b(?:without\s*\((?![^)]*instance)|by\s*\([^)]*(?:instance|pod|node|host|member))/i;
-
-/** Whether the sizes of several members are added up, and compared with the quota of one. */
-export function sumsOnlySizes(expr: string): boolean {
-  const textOf = ({ from, to }: Node): string => expr.slice(from, to);
-  const sums = nodes(parse(expr))
-    .filter((node) => node.name === 'AggregateExpr' && operationOf(node) === 'Sum')
-    .map(textOf)
-    .filter((text) => !keepsMembers.test(text));
-  return (
-    expr.includes('quota_backend_bytes') &&
-    !/\bcount\b/i.test(expr) &&
-    sums.some((text) => text.includes('db_total_size')) &&
-    !sums.some((text) => text.includes('quota_backend_bytes'))
-  );
-}

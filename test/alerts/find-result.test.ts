@@ -123,6 +123,19 @@ test('a test is repeated if its run has no results for lasting outages', () => {
   expect(found({ ...outages, data: { expr: 'up < 1', silent: [] } })).toEqual([]);
 });
 
+test('a test is repeated if its run has no results for other sizes', () => {
+  const expr = 'etcd_mvcc_db_total_size_in_bytes > 1e8';
+  const found = (id: string, ...more: JournalEvent[]) => {
+    const events = [{ ...told, data: { ...told.data, expr } }, clear, end('done'), value, ...more];
+    const one = alertTests.find((each) => each.id === id)!;
+    return recordedTest({ test: one, run: '1', journal: runOf({ events }) }, { ...rule, expr });
+  };
+  const fillings = { ...value, name: 'alert-fillings', data: { expr, firing: ['full'] } };
+  expect(found('space-full', fillings)).toMatchObject([{ fillings: ['full'] }]);
+  expect(found('space-full')).toEqual([]);
+  expect(found('quiet')).toHaveLength(1);
+});
+
 test('a test that ran with other parameters is repeated', async () => {
   const restart = alertTests.find(({ id }) => id === 'restart')!;
   const run = saveIn(join(folder, restart.id, '1'), [told, clear, end('done'), value]);

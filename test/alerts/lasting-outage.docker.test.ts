@@ -1,16 +1,8 @@
-import { once } from 'node:events';
-import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
-import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { findPrometheus } from '../../src/alerts/find-prometheus.ts';
 import { silentOutages } from '../../src/alerts/lasting-outage.ts';
-import { query } from '../../src/alerts/prometheus.ts';
 import { readRules } from '../../src/alerts/read-rules.ts';
 import { expanded } from '../../src/alerts/recording-rule.ts';
-import { runPrometheus } from '../../src/alerts/run-prometheus.ts';
-import { connectEngine } from '../../src/docker/connect-engine.ts';
-import { temporaryFolder } from '../fixtures/snapshots.ts';
+import { scrapingPrometheus } from '../fixtures/scraping-prometheus.ts';
 
 const [memberDown, quorumLost] = readRules('compose/alerts.yaml').alerts.map(({ expr }) => expr);
 
@@ -48,32 +40,14 @@ const cases: Record<string, string> = {
 };
 
 test('a real Prometheus tells in which lasting outages a rule is silent', async () => {
-  using folder = temporaryFolder();
   let scrapes = 0;
-  await using server = createServer(({ url }, response) => {
-    const isDown = url === '/m2' && [2, 3, 4].includes((scrapes += 1));
-    response
-      .writeHead(isDown ? 503 : 200, { 'content-type': 'text/plain' })
-      .end('etcd_server_has_leader 1\n');
-  }).listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  const static_configs = ['m1', 'm2', 'm3'].map((instance) => ({
-    targets: [`127.0.0.1:${(server.address() as AddressInfo).port}`],
-    labels: { instance, __metrics_path__: `/${instance}` },
-  }));
-  await using running = await runPrometheus(
-    await findPrometheus(await connectEngine({ env: process.env }), (_, task) => task()),
-    join(folder.path, 'prometheus'),
-    { scrape_configs: [{ job_name: 'etcd', scrape_interval: '1s', static_configs }] },
-    [],
-    new AbortController().signal,
+  await using prometheus = await scrapingPrometheus((member) =>
+    member === 'm2' && [2, 3, 4].includes((scrapes += 1))
+      ? undefined
+      : 'etcd_server_has_leader 1\n',
   );
-  const scraped = async () => (await query(running.url, 'min(count_over_time(up[1h]))')).values[0];
-  await expect.poll(scraped, { timeout: 60_000 }).toBeGreaterThan(5);
-
-  const to = Date.now() / 1000;
   for (const [expr, expected] of Object.entries(cases)) {
-    const silent = await silentOutages(running.url, expr, { from: to - 1, to, step: 1 });
+    const silent = await silentOutages(prometheus.url, expr, prometheus.range);
     const firing = (['none', 'one', 'two', 'all', 'only-up'] as const).filter(
       (each) => !silent.includes(each),
     );

@@ -23,15 +23,6 @@ test.for([
     'a file that is full of unused space needs another rule',
   ],
   ['space-full', 'etcd_mvcc_db_total_size_in_bytes > 1e8', [], undefined],
-  [
-    'space-full',
-    'min by (job) (etcd_mvcc_db_total_size_in_bytes) > 1e8',
-    [],
-    'a single full member needs another rule',
-  ],
-  ['space-full', 'min by (pod) (etcd_mvcc_db_total_size_in_bytes) > 1e8', [], undefined],
-  ['space-full', 'min(2e9 - etcd_mvcc_db_total_size_in_bytes) < 1e8', [], undefined],
-  ['space-full', 'max(quota) - max(etcd_mvcc_db_total_size_in_bytes) < 1e8', [], undefined],
   ['space-unused', 'etcd_mvcc_db_total_size_in_use_in_bytes < 1e8', [], undefined],
 ] as const)('says what is left after %s with `%s`', ([id, expr, silentOutages, left]) => {
   const one = { test: alertTests.find((each) => each.id === id)!, silentOutages };

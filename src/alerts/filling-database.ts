@@ -1,0 +1,94 @@
+import type { Observed } from '../record/journal/recorded-run.ts';
+import { queryBy, queryRange } from './prometheus.ts';
+import { metricOf, selectorsOf } from './promql.ts';
+import { narrowed } from './recording-rule.ts';
+import { everySeconds } from './setups.ts';
+import { metricsOf, testsThatMove } from './tests.ts';
+import { withSelectors } from './with-selectors.ts';
+
+export type Filling = Observed<'alert-fillings'>['firing'][number];
+
+/** A made-up database. */
+interface Database {
+  readonly quota: number;
+  /** Its size at the end of the test, as a share of the quota. */
+  readonly share: number;
+  /** The share by which it grows in an hour. */
+  readonly hourly?: number;
+  /** The only member that has this size; the others are almost empty. */
+  readonly only?: string;
+}
+
+/** etcd's default quota, the largest that it recommends, and that of the test. */
+const quotas = { usual: 2 * 2 ** 30, large: 8 * 2 ** 30, test: 120 * 2 ** 20 };
+
+const isQuota = (selector: string): boolean => metricOf(selector).endsWith('quota_backend_bytes');
+const isSize = (selector: string): boolean => metricOf(selector).includes('db_total_size');
+const readsQuota = (expr: string): boolean => selectorsOf(expr).some(isQuota);
+
+export const watchesSpace = (expr: string): boolean =>
+  selectorsOf(expr).some(isSize) &&
+  testsThatMove(metricsOf(expr)).some(({ id }) => id === 'space-full');
+
+/**
+ * The test fills three small databases alike, from empty to beyond their quota, so a rule fires there with almost any
+ * limit. This evaluates it with other sizes, and returns those at which it fires.
+ */
+export async function firingFillings(
+  prometheus: string,
+  expr: string,
+  range: Parameters<typeof queryRange>[2],
+): Promise<Filling[]> {
+  const fires = async (database: Database): Promise<boolean> =>
+    (await queryRange(prometheus, withSizes(expr, database, range.to), range)).length > 0;
+  // A forecast needs growth, and a long average needs time.
+  const warns = async (database: Database): Promise<boolean> =>
+    (await fires(database)) || fires({ ...database, hourly: 0.1 });
+  const members = [...(await queryBy('instance', prometheus, 'last_over_time(up[7d])')).keys()];
+  const forEach = async (database: Database, ask: typeof fires): Promise<boolean> =>
+    (await Promise.all(members.map((only) => ask({ ...database, only })))).every(Boolean);
+  // A limit in bytes is meant for a quota that drill does not know.
+  const full = { quota: readsQuota(expr) ? quotas.usual : quotas.test, share: 0.995 };
+  const third = { quota: quotas.large, share: 0.34 };
+  const found: Record<Filling, boolean> = {
+    quarter: await fires({ quota: quotas.large, share: 0.25 }),
+    third: await fires(third),
+    'one-third': await forEach(third, fires),
+    full: await warns(full),
+    'one-full': await forEach(full, warns),
+  };
+  return fillings.filter((name) => found[name]);
+}
+
+const fillings: readonly Filling[] = ['quarter', 'third', 'one-third', 'full', 'one-full'];
+
+function withSizes(expr: string, database: Database, endSeconds: number): string {
+  const { quota, share, hourly = 0, only } = database;
+  const size = `${quota} * (${share} + ${hourly} * (time() - ${endSeconds}) / 3600)`;
+  const always = (selector: string, value: number | string): string =>
+    `(0 * last_over_time(${selector}[7d] @ ${endSeconds}) + ${value})`;
+  const sizes = (selector: string): string => {
+    if (only === undefined) return always(selector, size);
+    const one = narrowed(selector, [{ metric: '', label: 'instance', operator: '=', value: only }]);
+    return `(${always(one, size)} or ${always(selector, quota / 1000)})`;
+  };
+  const step = `${everySeconds}s`;
+  return withSelectors(expr, ({ selector, range, delays }) => {
+    if (!isSize(selector) && !isQuota(selector)) return undefined;
+    const series = isSize(selector) ? sizes(selector) : always(selector, quota);
+    const subquery = `${series}[${range ?? step}:${step}]${delays}`;
+    return range ? subquery : `last_over_time(${subquery})`;
+  });
+}
+
+/** Why a rule that fired in the test would fire at the wrong size on a real cluster. */
+export function wrongSizeIn(expr: string, firing?: readonly Filling[]): string | undefined {
+  if (firing === undefined || !readsQuota(expr)) return undefined;
+  if (!firing.includes('full'))
+    return 'it is silent at 99.5% of a quota of 2 GiB, and etcd may refuse writes before that';
+  if (firing.includes('quarter'))
+    return 'it already fires at a quarter of a quota of 8 GiB; check its limit, and the unit';
+  return firing.includes('third') && !firing.includes('one-third')
+    ? 'it fires once three members are a third full, so it may compare their sum with the quota of one'
+    : undefined;
+}
