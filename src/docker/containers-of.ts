@@ -8,6 +8,7 @@ export interface RunContainer {
   readonly name: string;
   readonly image: string;
   readonly isRunning: boolean;
+  readonly isPaused: boolean;
   readonly kind: string;
   /** Empty if it belongs to no member. */
   readonly member: string;
@@ -25,6 +26,7 @@ export async function containersOf(engine: Engine, run: string): Promise<RunCont
     name: Names[0]?.slice(1) ?? Id,
     image: ImageID,
     isRunning: State === 'running',
+    isPaused: State === 'paused',
     kind: Labels[labels.kind] ?? '',
     member: Labels[labels.member] ?? '',
     drill: Labels[labels.drill] ?? '',

@@ -81,6 +81,7 @@ test('`drill fault heal --all` reverts every fault and starts members that are d
   await using held = await injectPartition();
   await docker(['kill', `drill-${run}-m3`]);
   await docker(['exec', `drill-${run}-m2-net`, 'pkill', '-STOP', '-x', 'etcd']);
+  await docker(['pause', `drill-${run}-m2-net`]);
   const { exitCode, stdout } = await drill(['fault', 'heal', '--all', '--on', run]);
   expect(exitCode).toBe(0);
   expect(stdout.split('\n')).toEqual([

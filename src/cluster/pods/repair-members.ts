@@ -34,6 +34,13 @@ export async function repairMembers(engine: Engine, run: string): Promise<Repair
   return repaired.flat().toSorted((a, b) => a.member.localeCompare(b.member));
 }
 
+/** Reverts and repairs run in the sidecars, which somebody may have paused along with the members. */
+export async function resumeSidecars(engine: Engine, run: string): Promise<void> {
+  for (const { kind, name, container, isPaused } of await containersOf(engine, run))
+    if (isPaused && kind !== 'etcd')
+      await docker(engine, `resume ${name}`, () => unlessDone(container.unpause()));
+}
+
 async function repair(
   engine: Engine,
   run: string,

@@ -1,6 +1,6 @@
 import { DrillError, exitCode } from '../../lib/errors.ts';
 import type { Engine } from '../../docker/engine.ts';
-import { type RepairedMember, repairMembers } from './repair-members.ts';
+import { type RepairedMember, repairMembers, resumeSidecars } from './repair-members.ts';
 import { finishReplacements, requireEtcdContainers } from './replace-container.ts';
 import { registeredFaults, revertFaults } from '../leases/revert-faults.ts';
 import { advice } from '../../lib/advice.ts';
@@ -15,6 +15,7 @@ export interface RevertedRun {
  * `fault`, reverts only that one. Throws if a fault is still active.
  */
 export async function revertRun(engine: Engine, run: string, fault?: string): Promise<RevertedRun> {
+  await resumeSidecars(engine, run);
   const { reverted, failed } = await revertFaults(engine, run, fault);
   if (fault === undefined) await finishReplacements(engine, run);
   const members = fault === undefined ? await repairMembers(engine, run) : [];
