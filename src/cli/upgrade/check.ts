@@ -2,7 +2,7 @@ import majorOf from 'semver/functions/major.js';
 import { machinesIn } from '../../cluster/attached/machines.ts';
 import { BrokenCluster, ifBroken } from '../../etcd/broken-cluster.ts';
 import { findingText } from '../../etcd/diagnosis/diagnose.ts';
-import { readLinks } from '../../etcd/diagnosis/heard-by.ts';
+import { withLinks } from '../../etcd/diagnosis/heard-by.ts';
 import { readCluster } from '../../etcd/diagnosis/read-cluster.ts';
 import { readPrefixes } from '../../etcd/diagnosis/read-prefixes.ts';
 import { healthNow } from '../../etcd/diagnosis/read-state.ts';
@@ -98,16 +98,9 @@ async function stateOf(given: FlagValues<typeof flags>): Promise<ClusterState> {
   const prefixes = voter && (await readPrefixes(voter));
   const state = { ...read, ...(prefixes && { prefixes }) };
   const v2Keys = await readV2Keys(answering);
-  const targets = state.members.map(({ name }) => answering.find(({ member }) => member === name));
-  // This takes up to 15 s.
-  const links = await Promise.all(targets.map(async (target) => target && readLinks(target)));
-  const members = state.members.map(async (each, index) => {
-    const target = targets[index];
-    return {
-      ...(target && (await healthNow(target, state.alarms.length > 0))),
-      ...each,
-      ...links[index],
-    };
+  const members = (await withLinks(state, answering)).members.map(async (each) => {
+    const target = answering.find(({ member }) => member === each.name);
+    return { ...(target && (await healthNow(target, state.alarms.length > 0))), ...each };
   });
   return {
     ...state,

@@ -38,6 +38,7 @@ const read = [
   'raft-read-timeout',
   'enable-v2',
   'experimental-corrupt-check-time',
+  'experimental-enable-v2v3',
   'experimental-warning-apply-duration',
   'feature-gates',
   'force-new-cluster',

@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { EtcdTarget } from '../client.ts';
 import type { Metrics } from '../../lib/histogram.ts';
 import { type Reading, readMetrics, restartedBetween } from './read-metrics.ts';
-import type { MemberState } from './state.ts';
+import type { ClusterState, MemberState } from './state.ts';
 
 /** Many heartbeats. */
 const listensForMs = 2000;
@@ -87,6 +87,18 @@ export async function readLinks(
     if (period === 3 || !links.reaches) return links;
     if (!links.doubts && links.reaches.length === reaches.length) return links;
   }
+}
+
+/** A state with the links of the members that answer. Takes up to 15 s. */
+export async function withLinks(
+  state: ClusterState,
+  answering: readonly EtcdTarget[],
+): Promise<ClusterState> {
+  const members = state.members.map(async (each) => {
+    const target = answering.find(({ member }) => member === each.name);
+    return { ...each, ...(target && (await readLinks(target))) };
+  });
+  return { ...state, members: await Promise.all(members) };
 }
 
 /**

@@ -27,6 +27,7 @@ const valued = [
   'discovery-fallback',
   'election-timeout',
   'experimental-corrupt-check-time',
+  'experimental-enable-v2v3',
   'experimental-warning-apply-duration',
   'feature-gates',
   'log-level',

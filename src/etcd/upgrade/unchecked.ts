@@ -5,12 +5,9 @@ import { hiddenLinks, hiddenQuota } from '../diagnosis/compare-members.ts';
 import { diagnose } from '../diagnosis/diagnose.ts';
 import { editedIn, doubtsIn, hiddenNextStart, withUnreadStart } from '../diagnosis/edited.ts';
 import { usuallyHidden } from '../diagnosis/hidden-certificates.ts';
+import { peersIn } from '../diagnosis/peer-certificates.ts';
 import { peerLinks } from '../diagnosis/peer-links.ts';
-import {
-  hasRevocationList,
-  peersIn,
-  uncheckedCertificates,
-} from '../diagnosis/rules/certificates.ts';
+import { hasRevocationList, uncheckedCertificates } from '../diagnosis/rules/certificates.ts';
 import { untoldProgress, whyUnhashable } from '../diagnosis/rules/different-data.ts';
 import { hiddenDowngrade } from '../diagnosis/rules/known-flaws.ts';
 import { settingOf } from '../diagnosis/retention.ts';

@@ -9,6 +9,7 @@ import {
 } from '../../../src/etcd/diagnosis/diagnose.ts';
 import { withFirstWatch } from '../../../src/etcd/diagnosis/both-watches.ts';
 import { firstRoom } from '../../../src/etcd/diagnosis/next-compaction.ts';
+import { refusedPeers } from '../../../src/etcd/diagnosis/peer-certificates.ts';
 import { bridges } from '../../../src/etcd/diagnosis/peer-links.ts';
 import { retentionOf } from '../../../src/etcd/diagnosis/retention.ts';
 import { leaderChanges } from '../../../src/etcd/diagnosis/rules/leader-changes.ts';
@@ -4480,6 +4481,23 @@ test.for([
 test('a backup has the keys of the v2 API if they are stored in v3', () => {
   const emulating = all({ commandLine: ['--experimental-enable-v2v3'] });
   expect(rules.backup({ ...healthy, ...emulating, v2Keys: 'some' })).toHaveProperty('passed');
+  const empty = all({ commandLine: ['--experimental-enable-v2v3='] });
+  expect(rules.backup({ ...healthy, ...empty, v2Keys: 'some' })).toHaveProperty('problems');
   const one = m2({ commandLine: ['--experimental-enable-v2v3'] });
   expect(rules.backup({ ...healthy, ...one, v2Keys: 'some' })).toHaveProperty('problems');
+});
+
+test.for([
+  [{ endsAt: startedAt }, 'has expired'],
+  [{ isUnusable: true }, 'cannot be loaded'],
+  [{ isForClientsOnly: true, beginsAt: takenAt }, 'is for clients only'],
+  [{ isForClientsOnly: true }, undefined],
+  [{ isForServersOnly: true, beginsAt: takenAt }, undefined],
+  [{ endsAt: startedAt, isAutomatic: true }, undefined],
+  [{ endsAt: new Date(Date.parse(takenAt) + 60_000).toISOString() }, undefined],
+] as const)('a peer certificate with %j is refused: %s', ([flaw, why]) => {
+  const certificates = [{ whose: 'the peer certificate of m2', ...flaw }];
+  expect(refusedPeers({ ...healthy, ...m2({ settings: undefined }), certificates })).toMatchObject(
+    why ? [{ why: expect.stringContaining(why) }] : [],
+  );
 });

@@ -1,6 +1,7 @@
 import { hasSetting } from '../../upgrade/rules/removed-flags.ts';
 import { drillCommand } from '../commands.ts';
 import { hasOtherData, mostAgreeing } from '../most-agreeing.ts';
+import { settingOf } from '../retention.ts';
 import { judged, type Problem, type Rule } from '../rule.ts';
 import type { ClusterState } from '../state.ts';
 
@@ -13,7 +14,9 @@ export const backup: Rule = (state) => {
   const right = hasOtherData(state) ? mostAgreeing(state) : [];
   // The cluster file may lead to a member with wrong data.
   const source = right.length > 0 ? { ...state, members: right, clusterFile: undefined } : state;
-  const isInV3 = state.members.every((each) => hasSetting(each, 'experimental-enable-v2v3'));
+  const isInV3 = state.members.every(
+    (each) => hasSetting(each, v2v3) && settingOf(each, v2v3) !== '',
+  );
   const v2 = state.v2Keys === 'some' && !isInV3 ? [withoutV2Keys] : [];
   return judged(
     isRecent(backupAt, state)
@@ -34,6 +37,8 @@ export const backup: Rule = (state) => {
       'whether the newest backup is intact, because this user may not read it',
   );
 };
+
+const v2v3 = 'experimental-enable-v2v3';
 
 const withoutV2Keys: Problem = {
   severity: 'warning',

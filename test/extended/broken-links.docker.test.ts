@@ -1,7 +1,10 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { startPods } from '../fixtures/docker/pods.ts';
+import type { SurveyedMember } from '../../src/cluster/attached/survey.ts';
+import { requireLinks } from '../../src/cluster/attached/warnings.ts';
+import { accessFolder } from '../../src/cluster/tls-flags.ts';
+import { healthy, startPods } from '../fixtures/docker/pods.ts';
 import { drill } from '../fixtures/drill.ts';
 import { temporaryFolder } from '../fixtures/snapshots.ts';
 
@@ -35,4 +38,28 @@ test('breaks nothing while followers cannot reach each other', { timeout: 240_00
     expect((stdout + stderr).replaceAll(/\s+/g, ' ')).toContain('cannot connect to each other');
     expect(exitCode).not.toBe(0);
   }
+});
+
+test('breaks nothing while a peer certificate has expired', async () => {
+  await using pods = await startPods({ tls: true }, { name: 'expired-peer' });
+  const { members, authority, member } = pods.cluster;
+  const surveyed = members.map(
+    ({ client: { target } }) => ({ target, info: {} }) as SurveyedMember,
+  );
+  // Clients get a copy, which stays valid.
+  const m2 = member('m2');
+  await m2.files((shell) =>
+    shell.must(
+      `cd ${accessFolder} && cp -p member.pem old.pem && cp -p member-key.pem old-key.pem`,
+    ),
+  );
+  await m2.restart({
+    flags: [`--cert-file=${accessFolder}/old.pem`, `--key-file=${accessFolder}/old-key.pem`],
+  });
+  await healthy(m2);
+  await requireLinks(surveyed);
+
+  authority?.expireAt(new Date(Date.now() - 60_000));
+  await m2.renewCertificates();
+  await expect(requireLinks(surveyed)).rejects.toThrow('The peer certificate of m2 has expired');
 });
