@@ -119,10 +119,10 @@ function readFields(message: Uint8Array, fields: Fields): void {
   }
 }
 
-/** Empty if there is none. */
+/** Empty if there is none. etcd stores no patch number, and panics on a higher version than its own. */
 function versionIn(path: string, kind: string, value: Buffer | undefined): string {
   const version = value?.toString();
-  if (version === undefined || /^[34]\.\d+\.\d+(?:-[\w.]+)?$/.test(version)) return version ?? '';
+  if (version === undefined || /^[34]\.\d+\.0(?:-[\w.]+)?$/.test(version)) return version ?? '';
   throw damaged(path, `its ${kind} version is ${JSON.stringify(version)}`);
 }
 

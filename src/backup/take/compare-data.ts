@@ -35,6 +35,7 @@ export async function compareData(
   backup: Backup,
   cluster: FoundCluster | string,
 ): Promise<DataComparison> {
+  await requireSameAccess(source, backup);
   const comparison = await compareMembers(source, backup, cluster);
   const members = typeof cluster === 'string' ? [] : cluster.members;
   const alike = members.filter(
@@ -52,6 +53,19 @@ export async function compareData(
     notCompared: [...uncounted, ...comparison.notCompared],
     ...(lostKeys > 0 && { lostKeys }),
   };
+}
+
+/** A member reads this from its database only when it starts. A restore would serve all keys without a login. */
+async function requireSameAccess(
+  source: EtcdClient,
+  { authEnabled, users }: Backup,
+): Promise<void> {
+  if (authEnabled || users === 0 || (await askForAccess([source.target])).hasAuth !== true) return;
+  const { member } = source.target;
+  throw new DrillError(
+    `${member} has authentication on, but its snapshot has it off. Unless it was just switched on, the database of ${member} is damaged: take the backup from another member, and replace ${member}.`,
+    exitCode.violated,
+  );
 }
 
 type Backup = Pick<SnapshotSummary, 'revision' | 'keys' | 'authEnabled' | 'users' | 'roles'>;

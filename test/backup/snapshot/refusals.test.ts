@@ -199,6 +199,11 @@ describe('rejects an inconsistent database with a valid hash', () => {
       `item 0 of page ${leaf / pageBytes} claims to be a bucket`,
     ],
     [
+      'a cluster version with a patch number',
+      (db) => replaceAll(db, 'clusterVersion3.7.0', 'clusterVersion3.7.1'),
+      'its cluster version is "3.7.1"',
+    ],
+    [
       'a cluster version that is none',
       (db) => replaceAll(db, 'clusterVersion3', 'clusterVersions'),
       'its cluster version is "s.7.0"',

@@ -149,6 +149,13 @@ test('rejects a backup without the authentication that most members have', async
   );
 });
 
+test('rejects a backup without the authentication that its own member has', async () => {
+  const backup = { authEnabled: false, users: 1, roles: 1 };
+  await expect(compared([7], [], [], { auth: [true], backup })).rejects.toMatchObject({
+    message: expect.stringContaining('has authentication on, but its snapshot has it off'),
+  });
+});
+
 test.each([
   [true, 'passwords, unused roles and whether the other members have authentication on'],
   [false, 'passwords and unused roles'],
