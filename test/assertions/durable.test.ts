@@ -475,7 +475,8 @@ describe('a transaction that deletes all keys from one on, and puts one of them'
 test.each([
   ['is undecided if its key is gone', 4, [], 'inconclusive'],
   ['is lost if its key is still there', 4, [keyValue('k/2', 2)], 'violated'],
-  ['is lost if the watch began earlier', 3, [], 'violated'],
+  ['is undecided if its key is gone, and the watch began earlier', 3, [], 'inconclusive'],
+  ['is lost if its key is there, and the watch began earlier', 3, [keyValue('k/2', 2)], 'violated'],
 ])('a deletion that a resumed watch lacks %s', (_, from, left, status) => {
   const operations = [
     ...puts(3),
@@ -485,4 +486,33 @@ test.each([
   ];
   const watch = [...stream('m1', events(3)), ...stream('m1', [putEvent('k/5', 5)], { from })];
   expect(judge(runOf({ operations, watch })).status).toBe(status);
+});
+
+describe('a write whose event a watch dropped', () => {
+  const log = events(10).filter((_, index) => index !== 3);
+  const others = values(10).filter((_, index) => index !== 3);
+  const judged = (more: readonly Operation[], seen: readonly WatchEvent[]) =>
+    judge(runOf({ operations: [...puts(10), ...more], watch: stream('m1', [...log, ...seen]) }));
+  const notLost = { status: 'inconclusive', counts: { lost: 0 } };
+
+  test('is not lost if the final read has it', () =>
+    expect(judged([finalRead(values(10), 10)], [])).toMatchObject(notLost));
+
+  test('is not decided if it was overwritten', () => {
+    const more = [put('k/5', 11, { at: 11 }), finalRead([...others, keyValue('k/5', 11)], 11)];
+    expect(judged(more, [putEvent('k/5', 11)])).toMatchObject(notLost);
+  });
+
+  test.for([undefined, 'k/6'])('is not decided if it was deleted, up to %s', (end) => {
+    const remove = { kind: 'delete', key: 'k/5', ...(end && { end }) } as const;
+    const deleted = ok(remove, { kind: 'delete', revision: 11, deleted: 1 }, { at: 11 });
+    expect(judged([deleted, finalRead(others, 11)], [deleteEvent('k/5', 11)])).toMatchObject(
+      notLost,
+    );
+  });
+
+  test('does not hide another one that the final read has from before', () => {
+    const more = [put('k/2', 11, { at: 11 }), finalRead(values(10), 11)];
+    expect(judged(more, [putEvent('k/2', 11)]).status).toBe('violated');
+  });
 });

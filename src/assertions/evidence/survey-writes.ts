@@ -4,6 +4,7 @@ import type { Violation } from '../../record/verdict.ts';
 import { amount, sentenceCase } from '../../report/format.ts';
 import { describeOperation } from '../assertion.ts';
 import { alteredKeys, differences } from './differences.ts';
+import { withoutDropped } from './dropped-events.ts';
 import { type Effect, effectsOf } from './effects.ts';
 import { eventLog, type EventLog } from './event-log.ts';
 import { fateOf, type Fate } from './fate.ts';
@@ -28,17 +29,21 @@ export function surveyWrites(epoch: Epoch): Survey {
   if (shift !== undefined) return survey(epoch, log, new Map(), shift);
   if (isExplained(asRecorded)) return asRecorded;
   const reused = reusedRevisions(epoch, log);
-  if (reused.size === 0) return asRecorded;
-  const earlier = survey(epoch, log, reused);
-  return isExplained(earlier) ? earlier : asRecorded;
+  const earlier = reused.size > 0 && survey(epoch, log, reused);
+  if (earlier && isExplained(earlier)) return earlier;
+  const [final] = endsOf(epoch, log, new Map());
+  const partial = final && withoutDropped(epoch, log, final);
+  return partial ? survey(epoch, partial, new Map()) : asRecorded;
 }
+
+const endsOf = (epoch: Epoch, log: EventLog, reused: Reused): readonly FinalRead[] =>
+  epoch.next === undefined ? finalReads(epoch.operations()) : keptStates(epoch, log, reused);
 
 const isExplained = ({ lost, wrong, undecided }: Survey): boolean =>
   lost.length + wrong.length + undecided === 0;
 
 function survey(epoch: Epoch, log: EventLog, reused: Reused, shift?: Renumbering) {
-  const reads =
-    epoch.next === undefined ? finalReads(epoch.operations()) : keptStates(epoch, log, reused);
+  const reads = endsOf(epoch, log, reused);
   const [final] = reads;
   const startRevision = epoch.start === undefined ? 1 : firstRevision(epoch.start);
   // Later epochs may start from different revisions, which watchers saw in part.
@@ -204,5 +209,6 @@ function doubts(doubtful: readonly string[], final: FinalRead): string[] {
 
 function coverage({ covered }: EventLog): string {
   if (covered.length === 0) return 'no revision';
-  return `only revisions ${covered.map(({ from, through }) => `${from} to ${through}`).join(', ')}`;
+  const shown = covered.slice(0, 5).map(({ from, through }) => `${from} to ${through}`);
+  return `only revisions ${shown.join(', ')}${covered.length > shown.length ? ' and more' : ''}`;
 }
