@@ -1,3 +1,4 @@
+import { overdueAfterMs } from '../checker/properties/lease/lease-facts.ts';
 import { type Random, seededRandom } from '../lib/random.ts';
 import type { PutRequest, TxnRequest } from '../record/history/operation.ts';
 import type { RecordedClient } from './recorded-client.ts';
@@ -9,6 +10,7 @@ const endings = ['revoke', 'expire', 'detach'] as const;
 const afterFailureMs = 200;
 /** etcd removes expired leases twice a second. */
 const expiryGraceMs = 1500;
+const rereadMs = 1000;
 const mostKeys = 3;
 const mostRenewals = 4;
 
@@ -57,7 +59,7 @@ export async function liveLeases(
     switch (endings[random.integer(endings.length)]) {
       case 'expire':
         await sleep(grantedMs + expiryGraceMs, signal);
-        for (const key of keys) await anyone().perform({ kind: 'range', key });
+        await awaitExpiry(anyone, keys, grantedMs, signal);
         break;
       case 'detach':
         for (const key of keys) {
@@ -71,6 +73,24 @@ export async function liveLeases(
     // No lease may expire after the final read.
     await anyone().perform({ kind: 'lease-revoke', lease });
     await anyone().perform({ kind: 'lease-timetolive', lease });
+  }
+}
+
+/** Reads the keys of a lapsed lease until they are gone, a read fails, or the checker calls the lease overdue. */
+export async function awaitExpiry(
+  anyone: () => RecordedClient,
+  keys: readonly string[],
+  grantedMs: number,
+  signal: AbortSignal,
+): Promise<void> {
+  for (let leftMs = overdueAfterMs(grantedMs); ; leftMs -= rereadMs) {
+    let areThere = true;
+    for (const key of keys) {
+      const read = await anyone().perform({ kind: 'range', key });
+      areThere &&= read.status === 'ok' && read.result.kind === 'range' && read.result.count > 0;
+    }
+    if (!areThere || leftMs <= 0 || signal.aborted) return;
+    await sleep(rereadMs, signal);
   }
 }
 

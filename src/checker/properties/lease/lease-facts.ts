@@ -116,3 +116,6 @@ function noteRenewal(columns: Columns, op: number, lease: LeaseFacts): void {
   lease.protectedUntilMs = invokedMs[op]! + ttlMs;
   lease.renewedBy = op;
 }
+
+/** For how long after its end a lease may still exist, because elections extend it. */
+export const overdueAfterMs = (ttlMs: number): number => 2 * ttlMs + 10_000;

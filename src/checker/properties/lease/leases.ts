@@ -10,6 +10,7 @@ import {
   firstSeenMs,
   isWhole,
   type LeaseFacts,
+  overdueAfterMs,
   suspendedMs,
 } from './lease-facts.ts';
 import { checkTimeToLive } from './time-to-live.ts';
@@ -25,7 +26,7 @@ export function checkLeases(known: Known): Record<LeaseProperty, Outcome> {
   const expiries = checkExpiries(known, leases);
   const attached = checkAttachments(known, leases);
   const revokes = checkRevokes(known) + checkRevived(known, leases);
-  const lapsed = expiries + checkLapsed(known, leases);
+  const lapsed = expiries + checkLapsed(known, leases) + checkRevokedLate(known, leases);
   const answers = checkTimeToLive(known, leases);
   const counts = { leases: leases.length - 1, expiries, attached, revokes, lapsed, answers };
   const outcome = (notExercised: string | false): Outcome =>
@@ -34,7 +35,9 @@ export function checkLeases(known: Known): Record<LeaseProperty, Outcome> {
     'lease.no-early-expiry': outcome(attached === 0 && 'No key was attached to a lease'),
     'lease.revoke-complete': outcome(revokes === 0 && 'No lease with keys was revoked'),
     'lease.attach-valid': outcome(attached === 0 && 'No key was attached to a lease'),
-    'lease.eventual-expiry': outcome(lapsed === 0 && 'No lease with keys was left to expire'),
+    'lease.eventual-expiry': outcome(
+      lapsed === 0 && 'No lease with keys expired, and none was long overdue',
+    ),
     'lease.time-to-live': outcome(answers === 0 && 'No client asked a steady leader for a lease'),
   };
 }
@@ -174,7 +177,7 @@ function checkLapsed({ judgement, byRevision }: Known, leases: readonly LeaseFac
   let lapsed = 0;
   for (let lease = 1; lease < leases.length; lease += 1) {
     const { lapsesAtMs, ttlMs, grants } = leases[lease]!;
-    if (grants === 0 || endMs <= lapsesAtMs + 2 * ttlMs + graceMs) continue;
+    if (grants === 0 || endMs <= lapsesAtMs + overdueAfterMs(ttlMs)) continue;
     if (attached[lease] === 0) continue;
     lapsed += 1;
     report(
@@ -191,8 +194,31 @@ function checkLapsed({ judgement, byRevision }: Known, leases: readonly LeaseFac
   return lapsed;
 }
 
-/** What elections in between may add to a lease, beyond twice its TTL. */
-const graceMs = 10_000;
+/** The same for leases that a client could still revoke, although one leader had served writes since they lapsed. */
+function checkRevokedLate({ judgement, followers }: Known, leases: readonly LeaseFacts[]): number {
+  const { columns, findings } = judgement;
+  const overdue = [...leases.entries()].filter(
+    ([, { grants, revokedBy, revokeSentMs, lapsesAtMs, ttlMs }]) =>
+      grants === 1 && revokedBy !== -1 && revokeSentMs > lapsesAtMs + overdueAfterMs(ttlMs),
+  );
+  if (overdue.length === 0) return 0;
+  const seenMs = firstSeenMs(judgement);
+  const late = overdue.filter(
+    ([, { lapsesAtMs, revokeSentMs }]) =>
+      (followers.findLast(({ atMs }) => atMs < revokeSentMs)?.atMs ?? Infinity) < lapsesAtMs &&
+      seenMs.some((t) => t > revokeSentMs - 5000 && t < revokeSentMs - 3000),
+  );
+  for (const [lease, { renewedBy, revokedBy, revokeSentMs, lapsesAtMs }] of late)
+    report(
+      findings['lease.eventual-expiry'],
+      'still-there',
+      [renewedBy, revokedBy],
+      revokeSentMs,
+      () =>
+        `lease ${columns.leases[lease]} should have expired ${Math.round(revokeSentMs - lapsesAtMs)} ms before it was revoked`,
+    );
+  return late.length;
+}
 
 function lastMoment({ returnedMs, records }: Known['judgement']['columns']): number {
   let lastMs = 0;
