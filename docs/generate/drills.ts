@@ -50,7 +50,7 @@ export function drillsPage(
         .map((make) => make())
         .map(({ name, title = name }) => [`\`${name}\``, title]),
     ),
-    'Only `access` checks whether an error was justified: `requested lease not found` for a live lease fails ' +
+    'drill does not record `more` in the answer to a range. Only `access` checks whether an error was justified: `requested lease not found` for a live lease fails ' +
       'no check. `compaction.monotone` covers single reads, not reads inside transactions.',
     powerCuts,
     ...drills.flatMap(drillSection),

@@ -146,7 +146,7 @@ describe.each(['a', 'b'])('of two writes of unknown outcome, that of %s came fir
     const success = [{ kind: 'range', key: first, revision: 4 }] as const;
     const past = ok(
       { kind: 'txn', compare: [], success, failure: [] },
-      { kind: 'txn', revision: 6, succeeded: true, results: [gone] },
+      { kind: 'txn', revision: 6, succeeded: true, results: [{ ...gone, revision: 6 }] },
       { at: 50 },
     );
     expect(violated([...deletes, past])).toEqual([]);

@@ -2,7 +2,7 @@ import { isSerializableRead, wrote, type Operation } from '../../record/history/
 import { spendMemory, spendTime, type Budget } from '../budget.ts';
 import type { JudgeInput } from '../input.ts';
 import { kvWords, opStatus, type Columns } from './columns.ts';
-import { encodeKeyValue, encodeOperation, fits, kindOf } from './encode-operation.ts';
+import { encodeKeyValue, encodeOperation, fits, isNumbered, kindOf } from './encode-operation.ts';
 import { encoder, rankKeys, type Encoder } from './encoder.ts';
 import { intBuffer, reserve, trimmed, type IntBuffer } from './int-buffer.ts';
 import { intern, ranked } from './interner.ts';
@@ -36,6 +36,7 @@ export function buildColumns(input: JudgeInput, budget: Budget): Columns {
     initial: words.subarray(initialAt),
     errors: rows.errors,
     misfits: rows.misfits,
+    misnumbered: rows.misnumbered,
   };
 }
 
@@ -44,13 +45,20 @@ interface Rows {
   readonly times: number[];
   readonly errors: Map<number, string>;
   readonly misfits: number[];
+  readonly misnumbered: number[];
 }
 
 /** `client, member, kind, status, revision, effective, offset, serializable` of a row. */
 const rowFields = 8;
 
 function collectRows(to: Encoder, operations: Iterable<Operation>, budget: Budget): Rows {
-  const rows: Rows = { fields: intBuffer(), times: [], errors: new Map(), misfits: [] };
+  const rows: Rows = {
+    fields: intBuffer(),
+    times: [],
+    errors: new Map(),
+    misfits: [],
+    misnumbered: [],
+  };
   let count = 0;
   for (const operation of operations) {
     appendRow(to, rows, operation, count);
@@ -78,6 +86,7 @@ function appendRow(to: Encoder, rows: Rows, operation: Operation, row: number): 
   rows.times.push(operation.invokedMs, operation.returnedMs);
   if (!known) rows.errors.set(row, outcome.error.message);
   else if (!fits(operation.request, outcome.result)) rows.misfits.push(row);
+  else if (!isNumbered(outcome.result)) rows.misnumbered.push(row);
 }
 
 const failedOrUnknown = ({ outcome }: Operation): number =>

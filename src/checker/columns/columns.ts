@@ -51,6 +51,8 @@ export interface Columns {
   readonly errors: ReadonlyMap<number, string>;
   /** Rows whose result does not have the shape of their request. */
   readonly misfits: readonly number[];
+  /** Transactions with a result whose revision contradicts their own. */
+  readonly misnumbered: readonly number[];
 }
 
 /** One watch on one stream. */

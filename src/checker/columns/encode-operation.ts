@@ -1,15 +1,16 @@
-import type {
-  Compare,
-  KeyValue,
-  Operation,
-  RangeRequest,
-  Request,
-  Result,
-  SingleRequest,
-  TxnOp,
-  TxnOpResult,
-  TxnRequest,
-  TxnResult,
+import {
+  type Compare,
+  type KeyValue,
+  type Operation,
+  type RangeRequest,
+  type Request,
+  type Result,
+  type SingleRequest,
+  type TxnOp,
+  type TxnOpResult,
+  type TxnRequest,
+  type TxnResult,
+  wrote,
 } from '../../record/history/operation.ts';
 import {
   compareTarget,
@@ -70,6 +71,15 @@ export function fits(request: Request, result: Result): boolean {
   const branch = result.succeeded ? request.success : request.failure;
   if (branch.length !== result.results.length) return false;
   return result.results.every((each, index) => fits(branch[index]!, each));
+}
+
+/** The results in a transaction have its revision, or the one before it until the first write. Some have none. */
+export function isNumbered(result: Result, outer = result): boolean {
+  if (result.kind === 'txn' && !result.results.every((each) => isNumbered(each, outer)))
+    return false;
+  const { revision } = result;
+  if (revision === outer.revision || revision === 0) return true;
+  return revision === outer.revision - 1 && wrote(outer) && !wrote(result);
 }
 
 export function encodeKeyValue(to: Encoder, at: number, kv: KeyValue): void {

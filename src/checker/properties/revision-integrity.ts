@@ -19,6 +19,7 @@ import { keyspaceModel, type Keyspace } from '../search/keyspace.ts';
 import { partitionOf } from '../search/partition.ts';
 import { judgePartitions } from '../search/search.ts';
 import type { Known, Outcome } from './checks.ts';
+import { checkInnerRevisions } from './inner-revisions.ts';
 
 /**
  * If the history is not linearizable, searches whether it is when revisions are ignored. Then only
@@ -28,6 +29,7 @@ export function checkRevisionIntegrity({ judgement, byRevision }: Known): {
   'kv.revision-integrity': Outcome;
 } {
   const { columns, findings } = judgement;
+  checkInnerRevisions(judgement);
   const [first] = findings['kv.linearizable'].kept;
   const rows = first === undefined ? [] : searchableRows(columns);
   const answered = columns.status.reduce((sum, status) => sum + Number(status === opStatus.ok), 0);
