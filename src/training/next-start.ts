@@ -29,7 +29,8 @@ const harmlessValues = new Map([
     /^(?:https?:\/\/(?:[\w.-]+|\[[\da-f]*:[\da-f:]*\]):\d+(?:,(?!$)|$))+$/,
   ],
   ['force-new-cluster', aSwitch],
-  ['snapshot-count', /^\d+$/],
+  // With a leading 0, it is octal.
+  ['snapshot-count', /^(?:0|[1-9]\d{0,17})$/],
   ['log-level', /^(?:debug|info|warn|error|panic|fatal)$/],
 ]);
 

@@ -49,6 +49,7 @@ test.each<[string, string[], string]>([
   ['misspelled', [...now.flags, '--initial-cluster-stat=new'], '`--initial-cluster-stat`'],
   ['quoted', now.flags.with(3, '--initial-cluster="b"'), '`--initial-cluster`'],
   ['invalid', [...now.flags, '--initial-cluster-state=old'], '`--initial-cluster-state`'],
+  ['octal', [...now.flags, '--snapshot-count=09000'], '`--snapshot-count`'],
   [
     'no URL',
     [...now.flags, '--initial-advertise-peer-urls=m3:2380'],

@@ -110,6 +110,16 @@ member stop m3; member start m3
 `,
     },
     {
+      title: 'Renew the certificates, and leave one member with a certificate for another key',
+      commands: `${renewAll}
+cd /members/m3/tls; cp member.pem client.pem; cp member-key.pem client-key.pem
+grep -E '^--peer-(cert|key)-file' ../flags | sed 's/--peer-/--peer-client-/; s/member/client/' > /tmp/more; cat /tmp/more >> ../flags
+member stop m3; member start m3
+timeout 60 bash -c 'until etcdctl endpoint health; do sleep 1; done'; sleep 5
+cp /members/m1/tls/member.pem client.pem
+`,
+    },
+    {
       title: 'Renew the certificates, and give one member a peer certificate for clients only',
       commands: `${renewAll}
 openssl x509 -req -in /tmp/m3.csr -copy_extensions copy -extfile <(echo extendedKeyUsage=clientAuth) -CA /root/ca/ca.pem -CAkey /root/ca/ca-key.pem -days 365 -out /members/m3/tls/peer.pem
@@ -200,7 +210,8 @@ async function peerUrls(shell: Session, except = ''): Promise<URL[]> {
 
 /**
  * Whether the other members accept the current peer certificate of each: they read their authorities only when they start. etcd
- * closes these connections anyway, because no certificate names this shell, so only a TLS alert counts as a refusal.
+ * closes these connections anyway, because no certificate names this shell, so only a TLS alert counts as a refusal, or
+ * error 58 of curl: the key does not belong to the certificate.
  */
 async function trustPeers(shell: Session): Promise<boolean> {
   for (const name of names) {
@@ -209,7 +220,7 @@ async function trustPeers(shell: Session): Promise<boolean> {
     const key = await fileOf(shell, name, ['peer-client-key-file', 'peer-key-file']);
     if (cert === undefined || key === undefined) continue;
     const { stderr } = await shell.run(`curl -ksSm 2 --cert ${cert} --key ${key} ${urls}`, 20_000);
-    if (/alert (?:unknown ca|bad certificate)/.test(stderr)) return false;
+    if (/alert (?:unknown ca|bad certificate)|^curl: \(58\)/m.test(stderr)) return false;
   }
   return true;
 }
