@@ -1,6 +1,7 @@
 import type { Observed } from '../record/journal/recorded-run.ts';
 import { queryBy, queryRange } from './prometheus.ts';
 import { metricOf, selectorsOf } from './promql.ts';
+import { promSeconds } from './read-rules.ts';
 import { narrowed } from './recording-rule.ts';
 import { everySeconds } from './setups.ts';
 import { metricsOf, testsThatMove } from './tests.ts';
@@ -55,12 +56,26 @@ export async function firingFillings(
     third: await fires(third),
     'one-third': await forEach(third, fires),
     full: await warns(full),
+    earlier: (await Promise.all(earlier.map((each) => fires({ ...full, ...each })))).includes(true),
     'one-full': await forEach(full, warns),
   };
   return fillings.filter((name) => found[name]);
 }
 
-const fillings: readonly Filling[] = ['quarter', 'third', 'one-third', 'full', 'one-full'];
+const fillings: readonly Filling[] = [
+  'quarter',
+  'third',
+  'one-third',
+  'earlier',
+  'full',
+  'one-full',
+];
+
+/** For a warning that leaves a full database to another rule, or that watches for sudden growth. */
+const earlier = [
+  ...[0.55, 0.65, 0.75, 0.85, 0.925].map((share) => ({ share })),
+  { share: 0.9, hourly: 6 },
+];
 
 function withSizes(expr: string, database: Database, endSeconds: number): string {
   const { quota, share, hourly = 0, only } = database;
@@ -72,10 +87,10 @@ function withSizes(expr: string, database: Database, endSeconds: number): string
     const one = narrowed(selector, [{ metric: '', label: 'instance', operator: '=', value: only }]);
     return `(${always(one, size)} or ${always(selector, quota / 1000)})`;
   };
-  const step = `${everySeconds}s`;
   return withSelectors(expr, ({ selector, range, delays }) => {
     if (!isSize(selector) && !isQuota(selector)) return undefined;
     const series = isSize(selector) ? sizes(selector) : always(selector, quota);
+    const step = `${Math.max(everySeconds, Math.floor(promSeconds(range?.trim() ?? '') / 240) || 0)}s`;
     const subquery = `${series}[${range ?? step}:${step}]${delays}`;
     return range ? subquery : `last_over_time(${subquery})`;
   });
@@ -84,8 +99,8 @@ function withSizes(expr: string, database: Database, endSeconds: number): string
 /** Why a rule that fired in the test would fire at the wrong size on a real cluster. */
 export function wrongSizeIn(expr: string, firing?: readonly Filling[]): string | undefined {
   if (firing === undefined || !readsQuota(expr)) return undefined;
-  if (!firing.includes('full'))
-    return 'it is silent at 99.5% of a quota of 2 GiB, and etcd may refuse writes before that';
+  if (!firing.includes('full') && !firing.includes('earlier'))
+    return 'it is silent up to 99.5% of a quota of 2 GiB, and etcd may refuse writes before that';
   if (firing.includes('quarter'))
     return 'it already fires at a quarter of a quota of 8 GiB; check its limit, and the unit';
   return firing.includes('third') && !firing.includes('one-third')

@@ -26,6 +26,8 @@ export function leftToOthers(
   // etcd compares the size of the file with the quota.
   if (test.id === 'space-full' && metricsOf(expr).some((name) => name.includes('size_in_use')))
     return 'a file that is full of unused space needs another rule';
+  if (fillings.includes('earlier') && !fillings.includes('full'))
+    return 'a database that is almost full needs another rule';
   // One member that is full stops the writes of all.
   if (fillings.includes('full') && !fillings.includes('one-full'))
     return 'a single full member needs another rule';

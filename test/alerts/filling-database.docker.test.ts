@@ -2,21 +2,23 @@ import { expect, test } from 'vitest';
 import { firingFillings } from '../../src/alerts/filling-database.ts';
 import { scrapingPrometheus } from '../fixtures/scraping-prometheus.ts';
 
-const right = 'full one-full';
-const always = 'quarter third one-third full one-full';
+const right = 'earlier full one-full';
+const always = 'quarter third one-third earlier full one-full';
 
 /** The sizes at which each rule would fire. */
 const cases: Record<string, string> = {
   'SIZE{job="etcd"} / (QUOTA{job="etcd"} > 0) > 0.8': right,
-  'SIZE / QUOTA > 0.99': right,
-  'SIZE / QUOTA > 0.3': 'third one-third full one-full',
-  '(last_over_time(SIZE[5m]) / last_over_time(QUOTA [5m])) * 100 > 95': right,
+  'SIZE / QUOTA > 0.99': 'full one-full',
+  'SIZE / QUOTA > 0.3': 'third one-third earlier full one-full',
+  '(last_over_time(SIZE[5m]) / last_over_time(QUOTA [5m])) * 100 > 95': 'full one-full',
   'avg_over_time(SIZE[1d]) / QUOTA > 0.8': right,
   'SIZE / on (instance) group_left QUOTA > 0.8 # SIZE[5m]': right,
-  'predict_linear(SIZE[1d], 4 * 3600) > QUOTA': right,
+  'predict_linear(SIZE[30d], 4 * 3600) > QUOTA': right,
   'predict_linear(SIZE[1h:1m] offset 1m, 3600) > QUOTA': right,
   'SIZE / QUOTA > 0.2 and predict_linear(SIZE[1h], 3600) > QUOTA': right,
   '2 * SIZE - SIZE offset 1h > QUOTA': right,
+  'delta(SIZE[10m]) / QUOTA > 0.1': 'earlier',
+  'SIZE / QUOTA > 0.7 unless SIZE / QUOTA > 0.95': 'earlier',
   'SIZE / QUOTA > 1': '',
   'SIZE >= QUOTA or absent(QUOTA)': '',
   'QUOTA - SIZE < 1024 * 1024': '',
@@ -24,12 +26,12 @@ const cases: Record<string, string> = {
   'predict_linear(SIZE[1h], 4) > QUOTA': '',
   'SIZE / QUOTA * 100 > 0.95 and up == 1': always,
   '1 - SIZE / QUOTA < 0.8': always,
-  'sum(SIZE) / max(QUOTA) > 0.8': 'third full one-full',
-  'sum(SIZE) > max(QUOTA)': 'third full',
-  'sum(SIZE) / (3 * max(QUOTA)) > 0.8': 'full',
-  'min by (job) (SIZE / QUOTA) > 0.8': 'full',
-  'SIZE / QUOTA > 0.8 and etcd_server_is_leader == 1': 'full',
-  'avg(SIZE) > 1e8': 'quarter third one-third full',
+  'sum(SIZE) / max(QUOTA) > 0.8': 'third earlier full one-full',
+  'sum(SIZE) > max(QUOTA)': 'third earlier full',
+  'sum(SIZE) / (3 * max(QUOTA)) > 0.8': 'earlier full',
+  'min by (job) (SIZE / QUOTA) > 0.8': 'earlier full',
+  'SIZE / QUOTA > 0.8 and etcd_server_is_leader == 1': 'earlier full',
+  'avg(SIZE) > 1e8': 'quarter third one-third earlier full',
 };
 
 test('a real Prometheus tells at which sizes a rule fires', async () => {

@@ -163,7 +163,7 @@ const schemas = {
   /** At which made-up sizes an expression would have a result. With `one-`, a single member has the size. */
   'alert-fillings': z.object({
     expr: z.string(),
-    firing: z.array(z.enum(['quarter', 'third', 'one-third', 'full', 'one-full'])),
+    firing: z.array(z.enum(['quarter', 'third', 'one-third', 'earlier', 'full', 'one-full'])),
   }),
   /** With how many members down for good an expression would have no result. */
   'alert-outages': z.object({
