@@ -1,5 +1,5 @@
 import { supports } from '../releases/features.ts';
-import { peerCertificateOf } from './read-certificates.ts';
+import { ofAuthority, peerCertificateOf } from './read-certificates.ts';
 import { settingOf } from './retention.ts';
 import type { Problem } from './rule.ts';
 import type { ClusterState, MemberState } from './state.ts';
@@ -9,23 +9,26 @@ export type Certificate = NonNullable<ClusterState['certificates']>[number];
 /** Peer certificates that still work only because the connections are older. */
 export function refusedPeers(state: ClusterState): Problem[] {
   const peers = peersIn(state);
-  // A member may have started with an older one, and then it works in a way that drill does not know.
-  const renewed = peers.flatMap(({ name, isRenewed }) => (isRenewed ? name : []));
+  // Another expired authority would have kept drill from connecting.
+  const authorities = (state.certificates ?? []).filter(
+    ({ whose, isCopy }) =>
+      whose.endsWith(ofAuthority) && !isCopy && peers.some(({ own }) => !own.isAutomatic),
+  );
   return [
     ...peers.flatMap(({ own }) => (own.isUnusable ? unusable(own) : [])),
-    ...peers.filter((peer) => hasExpired(peer, state)).map(expired),
-    ...wronglyRenewed(state).filter(
-      ({ severity, member }) => severity === 'failure' && renewed.includes(member ?? ''),
+    ...[...peers.map(({ own }) => own), ...authorities].flatMap((each) =>
+      hasExpired(each, state) ? expired(each) : [],
     ),
+    ...wronglyRenewed(state).filter(({ severity }) => severity === 'failure'),
   ];
 }
 
-export const hasExpired = ({ own }: Peer, { takenAt = '' }: ClusterState): boolean =>
+export const hasExpired = (own: Certificate, { takenAt = '' }: ClusterState): boolean =>
   !own.isAutomatic && Date.parse(own.endsAt ?? '') <= Date.parse(takenAt);
 
-const expired = ({ own }: Peer): Problem => ({
+const expired = ({ whose }: Certificate): Problem => ({
   severity: 'failure',
-  why: `${own.whose} has expired: other members refuse it when they connect again`,
+  why: `${whose} has expired: members refuse it when they connect again`,
   remedy: 'Renew it before any member restarts',
 });
 

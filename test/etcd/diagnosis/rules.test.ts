@@ -4490,8 +4490,7 @@ test('a backup has the keys of the v2 API if they are stored in v3', () => {
 test.for([
   [{ endsAt: startedAt }, 'has expired'],
   [{ isUnusable: true }, 'cannot be loaded'],
-  [{ isForClientsOnly: true, beginsAt: takenAt }, 'is for clients only'],
-  [{ isForClientsOnly: true }, undefined],
+  [{ isForClientsOnly: true }, 'is for clients only'],
   [{ isForServersOnly: true, beginsAt: takenAt }, undefined],
   [{ endsAt: startedAt, isAutomatic: true }, undefined],
   [{ endsAt: new Date(Date.parse(takenAt) + 60_000).toISOString() }, undefined],
@@ -4500,4 +4499,16 @@ test.for([
   expect(refusedPeers({ ...healthy, ...m2({ settings: undefined }), certificates })).toMatchObject(
     why ? [{ why: expect.stringContaining(why) }] : [],
   );
+});
+
+test.for([
+  [{}, {}, 1],
+  [{ isCopy: true }, {}, 0],
+  [{}, { isAutomatic: true }, 0],
+] as const)('an expired authority with %j and a peer with %j', ([authority, peer, length]) => {
+  const certificates = [
+    { whose: 'the peer certificate of m2', ...peer },
+    { whose: 'the certificate of an intermediate authority', endsAt: startedAt, ...authority },
+  ];
+  expect(refusedPeers({ ...healthy, certificates })).toHaveLength(length);
 });

@@ -104,7 +104,7 @@ export function uncheckedCertificates(state: ClusterState): { name: string; what
   );
   const peers = peersIn(state);
   // Members refuse an expired certificate, and a restart would end the connections that still work.
-  const restartable = peers.some((peer) => hasExpired(peer, state)) ? [] : peers;
+  const restartable = peers.some(({ own }) => hasExpired(own, state)) ? [] : peers;
   const renewed = restartable.filter(({ isRenewed }) => isRenewed);
   const takesCacert = certificatesInUse(state).some(
     ({ whose }) => !whose.startsWith(peerCertificateOf('')),
