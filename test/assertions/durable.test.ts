@@ -511,6 +511,28 @@ describe('a write whose event a watch dropped', () => {
     );
   });
 
+  test('is not decided if its lease ended without an event, too', () => {
+    const request = { kind: 'put', key: 'l', value: 'v', lease: '7' } as const;
+    const leased = ok(request, { kind: 'put', revision: 11 }, { at: 11 });
+    const more = [
+      leased,
+      put('z', 13, { at: 13 }),
+      finalRead([...values(10), keyValue('z', 13)], 13),
+    ];
+    expect(judged(more, [putEvent('z', 13)])).toMatchObject(notLost);
+  });
+
+  test('is lost if it deleted a range whose keys are still there', () => {
+    const remove = { kind: 'delete', key: 'k/', end: 'k0' } as const;
+    const deleted = ok(remove, { kind: 'delete', revision: 11, deleted: 9 }, { at: 11 });
+    const more = [
+      deleted,
+      put('z', 12, { at: 12 }),
+      finalRead([...values(10), keyValue('z', 12)], 12),
+    ];
+    expect(judged(more, [putEvent('z', 12)]).status).toBe('violated');
+  });
+
   test('does not hide another one that the final read has from before', () => {
     const more = [put('k/2', 11, { at: 11 }), finalRead(values(10), 11)];
     expect(judged(more, [putEvent('k/2', 11)]).status).toBe('violated');

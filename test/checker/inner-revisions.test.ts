@@ -10,7 +10,7 @@ const stateOf = (input: JudgeInput) =>
 
 test.for([
   [2, 3, 'legal'],
-  [0, 0, 'legal'],
+  [0, 0, 'illegal'],
   [1, 3, 'illegal'],
   [2, 2, 'illegal'],
   [2, 4, 'illegal'],

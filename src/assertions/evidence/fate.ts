@@ -42,7 +42,7 @@ const isValueOf = ({ value }: Effect & { kind: 'put' }, kv: KeyValue): boolean =
   value === undefined || value === kv.value;
 
 /** A read at a revision before the write shows that it is lost. A newer revision of the key shows nothing. */
-export function fateByRead(effect: Effect, revision: number, final: FinalRead): Fate {
+function fateByRead(effect: Effect, revision: number, final: FinalRead): Fate {
   if (final.revision < revision)
     return {
       kind: 'lost',

@@ -4,7 +4,7 @@ import type { Violation } from '../../record/verdict.ts';
 import { amount, sentenceCase } from '../../report/format.ts';
 import { describeOperation } from '../assertion.ts';
 import { alteredKeys, differences } from './differences.ts';
-import { withoutDropped } from './dropped-events.ts';
+import { withDroppedEvents } from './dropped-events.ts';
 import { type Effect, effectsOf } from './effects.ts';
 import { eventLog, type EventLog } from './event-log.ts';
 import { fateOf, type Fate } from './fate.ts';
@@ -32,8 +32,11 @@ export function surveyWrites(epoch: Epoch): Survey {
   const earlier = reused.size > 0 && survey(epoch, log, reused);
   if (earlier && isExplained(earlier)) return earlier;
   const [final] = endsOf(epoch, log, new Map());
-  const partial = final && withoutDropped(epoch, log, final);
-  return partial ? survey(epoch, partial, new Map()) : asRecorded;
+  const filled = final && withDroppedEvents(epoch, log, final);
+  if (filled === undefined) return asRecorded;
+  const trusting = survey(epoch, filled.log, new Map());
+  const gap = `${amount(filled.dropped, 'acknowledged write')} cannot be checked: watchers saw no event, but the keys at the end show no loss`;
+  return isExplained(trusting) ? { ...trusting, gaps: [gap, ...trusting.gaps] } : asRecorded;
 }
 
 const endsOf = (epoch: Epoch, log: EventLog, reused: Reused): readonly FinalRead[] =>
@@ -209,6 +212,5 @@ function doubts(doubtful: readonly string[], final: FinalRead): string[] {
 
 function coverage({ covered }: EventLog): string {
   if (covered.length === 0) return 'no revision';
-  const shown = covered.slice(0, 5).map(({ from, through }) => `${from} to ${through}`);
-  return `only revisions ${shown.join(', ')}${covered.length > shown.length ? ' and more' : ''}`;
+  return `only revisions ${covered.map(({ from, through }) => `${from} to ${through}`).join(', ')}`;
 }

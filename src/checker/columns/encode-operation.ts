@@ -73,14 +73,19 @@ export function fits(request: Request, result: Result): boolean {
   return result.results.every((each, index) => fits(branch[index]!, each));
 }
 
-/** The results in a transaction have its revision, or the one before it until the first write. Some have none. */
-export function isNumbered(result: Result, outer = result): boolean {
-  if (result.kind === 'txn' && !result.results.every((each) => isNumbered(each, outer)))
-    return false;
-  const { revision } = result;
-  if (revision === outer.revision || revision === 0) return true;
-  return revision === outer.revision - 1 && wrote(outer) && !wrote(result);
+/** The results in a transaction have its revision. Those before the first write may have the one before. */
+export function isNumbered(result: Result): boolean {
+  if (result.kind !== 'txn') return true;
+  const inner = singlesIn(result);
+  const first = inner.findIndex(wrote);
+  return inner.every(
+    ({ revision }, at) =>
+      revision === result.revision || (at < first && revision === result.revision - 1),
+  );
 }
+
+const singlesIn = (result: TxnOpResult): readonly TxnOpResult[] =>
+  result.kind === 'txn' ? result.results.flatMap(singlesIn) : [result];
 
 export function encodeKeyValue(to: Encoder, at: number, kv: KeyValue): void {
   placeKey(to, at, kv.key);

@@ -35,9 +35,7 @@ export function checkLeases(known: Known): Record<LeaseProperty, Outcome> {
     'lease.no-early-expiry': outcome(attached === 0 && 'No key was attached to a lease'),
     'lease.revoke-complete': outcome(revokes === 0 && 'No lease with keys was revoked'),
     'lease.attach-valid': outcome(attached === 0 && 'No key was attached to a lease'),
-    'lease.eventual-expiry': outcome(
-      lapsed === 0 && 'No lease with keys expired, and none was long overdue',
-    ),
+    'lease.eventual-expiry': outcome(lapsed === 0 && 'No lease with keys was seen to expire'),
     'lease.time-to-live': outcome(answers === 0 && 'No client asked a steady leader for a lease'),
   };
 }
