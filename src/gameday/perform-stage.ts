@@ -168,7 +168,8 @@ export async function afterFault(
 
 /** `backup` succeeds if a majority has its data, but the cluster is broken. Exported for its test. */
 export const foundDifference = ({ code, output }: Pick<CellEnd, 'code' | 'output'>): boolean =>
-  code === exitCode.held && /^ +WARNING: the data of .* differs/m.test(output);
+  code === exitCode.held &&
+  /^ +WARNING: the (?:data of .* differs|snapshot of .* was rejected)/m.test(output);
 
 /** `rehearse` has one exit code for a damaged backup and for a rehearsal that cannot run, for example without Docker. */
 async function isDamaged(backup: string, stop: AbortSignal): Promise<boolean> {

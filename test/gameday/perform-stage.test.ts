@@ -12,7 +12,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { onlyOwnKeys } from '../../src/backup/rehearse/only-own-keys.ts';
 import { openSnapshot } from '../../src/backup/snapshot/open-snapshot.ts';
 import type { KeptBackup } from '../../src/backup/take/rotate.ts';
-import { comparisonLines } from '../../src/cli/backup/backup-lines.ts';
+import { comparisonLines, rejectedLine } from '../../src/cli/backup/backup-lines.ts';
 import { faultsOf } from '../../src/facts/faults.ts';
 import { backupToRehearse, requireNewest } from '../../src/gameday/choose-backup.ts';
 import {
@@ -173,6 +173,7 @@ test('a backup that finds a member with other data fails its stage', () => {
     return foundDifference({ code: 0, output: ['saved a.db', ...lines].join('\n') });
   };
   expect([findsWith([]), findsWith(['m3'])]).toEqual([false, true]);
+  expect(foundDifference({ code: 0, output: `saved a.db\n${rejectedLine('m1')}` })).toBe(true);
 });
 
 test('a fault after which a member stays unhealthy fails its stage', async () => {

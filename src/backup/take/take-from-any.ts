@@ -7,12 +7,14 @@ import { findMembers } from '../../etcd/find-members.ts';
 import { acknowledged, medianOf, needsRoot, readRevisions } from './acknowledged.ts';
 import { findSplit } from '../../etcd/split-cluster.ts';
 import { noPassword, survivors } from './survivors.ts';
-import { type Backup, type BackupRequest, takeBackup } from './take-backup.ts';
+import { type Backup, type BackupRequest, MemberLags, takeBackup } from './take-backup.ts';
 import { NotWritten } from './write-stream.ts';
 
 interface ClusterBackup extends Backup {
   /** The members that answered, named or not. */
   readonly answering: readonly EtcdTarget[];
+  /** Those whose snapshot was rejected for another reason than its age. */
+  readonly rejected: readonly string[];
 }
 
 /**
@@ -39,7 +41,10 @@ export async function takeFromAny(
   for (const source of sources) {
     try {
       const backup = await takeBackup({ ...request, ...(cluster && { cluster }), source, known });
-      return { ...backup, answering: members.map(({ target }) => target) };
+      const rejected = refused.flatMap(({ target, error }) =>
+        isOfData(error) ? target.member : [],
+      );
+      return { ...backup, answering: members.map(({ target }) => target), rejected };
     } catch (error) {
       request.signal?.throwIfAborted();
       if (error instanceof NotWritten) throw error;
@@ -74,6 +79,9 @@ export function votersFirst<T extends Pick<EtcdClient, 'target'>>(
     members.some(({ target, info }) => info.isLearner && target.address === address);
   return clients.toSorted((a, b) => Number(isLearner(a)) - Number(isLearner(b)));
 }
+
+const isOfData = (error: unknown): boolean =>
+  error instanceof DrillError && error.code === exitCode.violated && !(error instanceof MemberLags);
 
 const cutOff =
   'The connection ended early: name the address of a member itself if a load balancer or a proxy is in between, and check that the member still runs.';

@@ -34,6 +34,9 @@ export function comparisonLines(comparison: DataComparison | undefined): string[
   ];
 }
 
+export const rejectedLine = (member: string): string =>
+  `  WARNING: the snapshot of ${member} was rejected. Its database may be damaged, so check it before it restarts`;
+
 export const lostLines = ({ lostKeys }: Manifest): string[] =>
   lostKeys ? [`  WARNING: it ${lacksKeys(lostKeys)}. An older backup may have them`] : [];
 

@@ -3,11 +3,24 @@ import { restoreAgain } from '../../etcd/stale-entries.ts';
 import { DrillError, exitCode } from '../../lib/errors.ts';
 import { amount } from '../../report/format.ts';
 import { lacksKeys } from '../../report/lacks-keys.ts';
-import { backupLine, comparisonLines, downgradeLines, orphanLines } from './backup-lines.ts';
+import {
+  backupLine,
+  comparisonLines,
+  downgradeLines,
+  orphanLines,
+  rejectedLine,
+} from './backup-lines.ts';
 
 /** Prints the new backup even if removing old ones fails. JSON is one document, with what was removed. */
 export async function reportAndRotate(
-  { path, manifest, comparison, downgradeTo, orphanedKeys }: Backup,
+  {
+    path,
+    manifest,
+    comparison,
+    downgradeTo,
+    orphanedKeys,
+    rejected = [],
+  }: Backup & { readonly rejected?: readonly string[] },
   json: boolean,
   rotate: (removed: string[]) => Promise<unknown>,
   print: (text: string) => void,
@@ -19,6 +32,7 @@ export async function reportAndRotate(
         `saved ${path}`,
         `  ${backupLine(manifest)}`,
         ...comparisonLines(comparison),
+        ...rejected.map(rejectedLine),
         ...downgradeLines(downgradeTo),
         ...orphanLines(orphanedKeys),
         ...(staleMembers ? [staleLine(staleMembers)] : []),
@@ -32,7 +46,16 @@ export async function reportAndRotate(
     if (json)
       print(
         JSON.stringify(
-          { path, manifest, comparison, downgradeTo, staleMembers, orphanedKeys, removed },
+          {
+            path,
+            manifest,
+            comparison,
+            downgradeTo,
+            staleMembers,
+            orphanedKeys,
+            ...(rejected.length > 0 && { rejected }),
+            removed,
+          },
           null,
           2,
         ),

@@ -172,6 +172,27 @@ test('does not take the majority for lagging if one member is at a higher revisi
   });
 });
 
+test('names a member whose snapshot is damaged, but not one that refuses to serve it', async () => {
+  using folder = temporaryFolder();
+  await using open = new AsyncDisposableStack();
+  const members = [1n, 2n, 3n].map((ID) => ({ ID, name: `m${ID}` }));
+  const blobs = [Buffer.alloc(4096 + 32), undefined, goldenSnapshot('3.5.35')];
+  const clients = [];
+  for (const [index, { ID, name }] of members.entries()) {
+    const [own, blob] = [{ ...header, memberId: ID }, blobs[index]];
+    const all: typeof answers = {
+      ...answers,
+      Status: answer(StatusResponseSchema, { header: own, version: '3.5.35', leader: 1n }),
+      MemberList: answer(MemberListResponseSchema, { members }),
+      ...(blob && { Snapshot: answer(SnapshotResponseSchema, { blob }) }),
+    };
+    const { address } = open.use(await startFakeEtcd((method) => all[method] ?? denied));
+    clients.push(open.use(openClient({ member: name, address })));
+  }
+  const request = { folder: folder.path, now: () => new Date() };
+  expect((await takeFromAny(clients, request, () => undefined)).rejected).toEqual(['m1']);
+});
+
 test.for([
   [[], /^Name a voting member .*`--from-survivor`/],
   [['etcdserver: no leader'], /^Start members .*`--from-survivor`/],
