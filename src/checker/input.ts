@@ -21,6 +21,8 @@ export interface JudgeOptions {
   readonly autoCompaction?: boolean;
   /** Members whose own watch stayed open until after the last write, and must have received it. */
   readonly watchedToEnd?: readonly string[];
+  /** By the name of a stream that a scenario opened: when it ended. */
+  readonly openUntilMs?: Readonly<Record<string, number>>;
   /** Every change in who follows the newest leader, in order. Without it, answers about leases are not checked. */
   readonly followers?: readonly Followers[];
   readonly suspensions?: readonly Suspension[];

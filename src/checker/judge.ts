@@ -45,6 +45,7 @@ export function judgeColumns(
       restarts,
       watchedToEnd,
       followers,
+      openUntilMs: options.openUntilMs ?? {},
       suspensions: options.suspensions ?? [],
       compactedMs,
     };

@@ -37,6 +37,8 @@ export interface WatchStreamOptions {
   readonly sink: HistorySink;
   /** Prefix of its name, without spaces: `timeline` for `timeline-1`. */
   readonly label: string;
+  /** Called once, when it ends or is closed. */
+  readonly onEnd?: (name: string) => void;
 }
 
 let opened = 0;
@@ -44,7 +46,7 @@ let opened = 0;
 export function openWatchStream(
   client: EtcdClient,
   request: WatchRequest,
-  { nowMs, sink, label }: WatchStreamOptions,
+  { nowMs, sink, label, onEnd }: WatchStreamOptions,
 ): WatchStream {
   const name = `${label}-${++opened}`;
   const { member } = client.target;
@@ -54,10 +56,19 @@ export function openWatchStream(
   let isCreated = false;
   let ended: string | undefined;
 
+  let tellEnd = onEnd;
+  const finish = (): void => {
+    tellEnd?.(name);
+    tellEnd = undefined;
+  };
+  const end = (why: string): void => {
+    ended = why;
+    finish();
+  };
   const onRecord = (record: WatchRecord): void => {
     sink.watch(record);
     if (record.kind === 'created') isCreated = true;
-    if (record.kind === 'canceled') ended = whyCanceled(record);
+    if (record.kind === 'canceled') end(whyCanceled(record));
     compactRevision ??= record.compactRevision;
     headerRevision = Math.max(headerRevision, record.revision);
     for (const event of record.events) seenRevision = Math.max(seenRevision, revisionOf(event));
@@ -66,7 +77,7 @@ export function openWatchStream(
     stream: name,
     nowMs,
     onRecord,
-    onEnd: (end) => (ended = end?.message ?? 'ended by etcd'),
+    onEnd: (failure) => end(failure?.message ?? 'ended by etcd'),
   });
   const until = async (
     subject: string,
@@ -99,7 +110,10 @@ export function openWatchStream(
         () => seenRevision >= revision,
       ),
     endedBy: () => ended,
-    [Symbol.dispose]: () => handle.close(),
+    [Symbol.dispose]() {
+      handle.close();
+      finish();
+    },
   };
 }
 

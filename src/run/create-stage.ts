@@ -75,7 +75,10 @@ export function createStage(
         return hasOthers ? ownKeysWatch(checked) : checked;
       };
       const options = { nowMs, sink: hasOthers ? ownWatches(sink) : sink, label: 'timeline' };
-      const opened = openWatchStream(member.client, own(request), options);
+      const onEnd = (name: string) => observe('watch-stream', { stream: name, isOpen: false });
+      const opened = openWatchStream(member.client, own(request), { ...options, onEnd });
+      if (opened.endedBy() === undefined)
+        observe('watch-stream', { stream: opened.name, isOpen: true });
       stream = opened;
       return {
         ...opened,

@@ -41,6 +41,9 @@ export function propertiesOf(
     autoCompaction,
     watchedToEnd,
     followers: followersOf(run),
+    openUntilMs: Object.fromEntries(
+      observed(run, 'watch-stream').map(({ stream, isOpen, t }) => [stream, isOpen ? Infinity : t]),
+    ),
     suspensions: observed(run, 'suspended'),
   };
   return judgeEpochs(run.history, options, budget, onEpoch);

@@ -19,6 +19,7 @@ export interface Known {
   readonly restarts: readonly MemberRestart[];
   /** As in `JudgeOptions`. */
   readonly watchedToEnd: readonly string[];
+  readonly openUntilMs: Readonly<Record<string, number>>;
   readonly followers: readonly Followers[];
   readonly suspensions: readonly Suspension[];
   /** Per revision: from when on it may be compacted, and the values that it replaced gone. */

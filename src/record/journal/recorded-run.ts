@@ -275,6 +275,8 @@ const schemas = {
   trigger: z.object({ proved: z.boolean(), evidence: z.string() }),
   user,
   version: z.object({ from: z.string().default(''), to: z.string() }),
+  /** A scenario has opened a stream of watches, or that has ended. */
+  'watch-stream': z.object({ stream: z.string(), isOpen: z.boolean() }),
   written: z.object({ bytes: z.number() }),
 } as const;
 

@@ -1,8 +1,9 @@
 import { ownWatchPrefix } from '../../../record/history/whole-range.ts';
 import { spendTime } from '../../budget.ts';
-import { recordKind, opKind, opStatus, type Columns } from '../../columns/columns.ts';
+import { recordKind, type Columns } from '../../columns/columns.ts';
 import type { Known, Outcome } from '../checks.ts';
 import { judgeEvent, findMissing, findMissingAt } from './event.ts';
+import { explainQuiet, overdueRevision } from './quiet-watches.ts';
 import { startOf, type StreamPass, type WatchCases, noCases, startPass } from './stream-state.ts';
 
 type WatchProperty =
@@ -16,15 +17,18 @@ export function checkWatches(known: Known): Record<WatchProperty, Outcome> {
   const deliveredOn = new Int32Array(replay.written.length / 2);
   const cases = noCases();
   const own = ownWatches(columns);
-  const overdue = overdueRevisions(columns, own);
+  const overdue = new Map(own.values().map((index) => [index, overdueRevision(columns, index)]));
+  let quiet: string | undefined;
   const reached: number[] = [];
   for (const [index, stream] of columns.streams.entries()) {
     spendTime(budget, 'checking the watches');
     const pass = startPass({ known, cases, deliveredOn }, index, stream, overdue.get(index));
     judgeStream(pass);
-    reached.push(Math.max(startOf(pass) - 1, pass.highest, pass.bookmark));
+    const revision = Math.max(startOf(pass) - 1, pass.highest, pass.bookmark);
+    reached.push(revision);
+    quiet ??= explainQuiet(pass, revision);
   }
-  return outcomesOf(known, cases, explainBehind(known, own, reached));
+  return outcomesOf(known, cases, explainBehind(known, own, reached) ?? quiet);
 }
 
 function judgeStream(pass: StreamPass): void {
@@ -95,39 +99,12 @@ function outcomesOf(
   };
 }
 
-/** Longer than drill takes to notice a dead connection and to resume its watch. */
-const overdueMs = 15_000;
-
 /** Per member, the last watch that drill itself opened on it. It covers all keys. */
 function ownWatches({ streams, members }: Columns): ReadonlyMap<number, number> {
   const last = new Map<number, number>();
   for (const [index, { created, member, name }] of streams.entries())
     if (created && name.startsWith(ownWatchPrefix(members[member]!))) last.set(member, index);
   return last;
-}
-
-/**
- * Per own watch, the revision that it must have reached, even if it went quiet: the one that its member
- * returned to clients 15 s before its last response.
- */
-function overdueRevisions(
-  columns: Columns,
-  own: ReadonlyMap<number, number>,
-): ReadonlyMap<number, number> {
-  const { count, status, kind, member, returnedMs, revision, records } = columns;
-  const answered = (op: number) => status[op] === opStatus.ok && kind[op] !== opKind.keepalive;
-  const lastMs = new Float64Array(columns.members.length).fill(-Infinity);
-  for (let op = 0; op < count; op += 1)
-    if (answered(op)) lastMs[member[op]!] = Math.max(lastMs[member[op]!]!, returnedMs[op]!);
-  const highest = new Int32Array(columns.members.length);
-  for (let op = 0; op < count; op += 1) {
-    const by = member[op]!;
-    if (!answered(op) || returnedMs[op]! > lastMs[by]! - overdueMs) continue;
-    highest[by] = Math.max(highest[by]!, revision[op]!);
-  }
-  const openedInTime = ([by, stream]: readonly [number, number]) =>
-    records.receivedMs[records.firstOf[stream]!]! <= lastMs[by]! - overdueMs;
-  return new Map([...own].filter(openedInTime).map(([by, stream]) => [stream, highest[by]!]));
 }
 
 /** Names the members whose own watch ended before the last acknowledged write. */
