@@ -53,7 +53,7 @@ function eventsOf({ request, result }: Executed, modRevision: number, live: Live
   if (request.kind === 'range' || result === undefined || !wrote(result)) return [];
   if (request.kind === 'delete') {
     const { end } = request;
-    const keys = end ? [...live.keys().filter((each) => inRange(each, key, end))] : [key];
+    const keys = end ? [...live.keys()].filter((each) => inRange(each, key, end)) : [key];
     return keys.map((each) => ({ type: 'delete', key: each, modRevision }));
   }
   const before = live.get(key);
