@@ -65,6 +65,7 @@ export async function takeBackup(request: BackupRequest): Promise<Backup> {
     await writeStream(source, part, signal);
     const summary = await readBack(source, part);
     if (summary.revision < known.revision) throw lags(source, summary.revision, known);
+    await refuseAhead(source, status, summary);
     if (summary.alarms.some(({ alarm }) => alarm === 'CORRUPT')) throw corrupt(source);
     const comparison = request.cluster
       ? await compareData(source, summary, request.cluster)
@@ -134,6 +135,23 @@ async function readBack(source: EtcdClient, part: string): Promise<SnapshotSumma
       error,
     );
   }
+}
+
+/** One wrong bit in the revision of its last compaction is enough, and no other member can be compared at that revision. */
+async function refuseAhead(
+  source: EtcdClient,
+  { memberId }: MemberStatus,
+  { revision }: SnapshotSummary,
+): Promise<void> {
+  // The last snapshot of a dying member is worth keeping.
+  const status = await openAdmin(source)
+    .status()
+    .catch(() => undefined);
+  if (status?.memberId === memberId && status.revision < revision)
+    throw new DrillError(
+      `The snapshot of ${source.target.member} ends at revision ${revision}, but that member is only at ${status.revision}: its database is damaged. Take the backup from another member, and replace this one.`,
+      exitCode.violated,
+    );
 }
 
 /** An error of this host, which is not the member's fault. */

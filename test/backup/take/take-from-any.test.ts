@@ -193,6 +193,20 @@ test('names a member whose snapshot is damaged, but not one that refuses to serv
   expect((await takeFromAny(clients, request, () => undefined)).rejected).toEqual(['m1']);
 });
 
+test('rejects a snapshot that is ahead of its member', async () => {
+  using folder = temporaryFolder();
+  const early = { ...header, revision: 2n };
+  const all: typeof answers = {
+    Range: answer(RangeResponseSchema, { header: early }),
+    Status: answer(StatusResponseSchema, { header: early, version: '3.5.35', leader: 1n }),
+    Snapshot: answer(SnapshotResponseSchema, { blob: goldenSnapshot('3.5.35') }),
+  };
+  await using etcd = await startFakeEtcd((method) => all[method] ?? denied);
+  await using client = openClient({ member: 'm1', address: etcd.address });
+  const request = { folder: folder.path, now: () => new Date() };
+  await expect(takeFromAny([client], request, () => undefined)).rejects.toThrow('is only at 2');
+});
+
 test.for([
   [[], /^Name a voting member .*`--from-survivor`/],
   [['etcdserver: no leader'], /^Start members .*`--from-survivor`/],
