@@ -16,6 +16,8 @@ interface Database {
   readonly share: number;
   /** The share by which it grows in an hour. */
   readonly hourly?: number;
+  /** The share by which it grew at once, a minute before the end. */
+  readonly jump?: number;
   /** The only member that has this size; the others are almost empty. */
   readonly only?: string;
 }
@@ -74,23 +76,28 @@ const fillings: readonly Filling[] = [
 /** For a warning that leaves a full database to another rule, or that watches for sudden growth. */
 const earlier = [
   ...[0.55, 0.65, 0.75, 0.85, 0.925].map((share) => ({ share })),
-  { share: 0.9, hourly: 6 },
+  { share: 0.8, jump: 0.3 },
 ];
 
 function withSizes(expr: string, database: Database, endSeconds: number): string {
-  const { quota, share, hourly = 0, only } = database;
-  const size = `${quota} * (${share} + ${hourly} * (time() - ${endSeconds}) / 3600)`;
+  const { quota, share, hourly = 0, jump = 0, only } = database;
   const always = (selector: string, value: number | string): string =>
     `(0 * last_over_time(${selector}[7d] @ ${endSeconds}) + ${value})`;
-  const sizes = (selector: string): string => {
-    if (only === undefined) return always(selector, size);
+  const sizes = (selector: string, rangeSeconds: number): string => {
+    // A forecast needs steady growth in all of its range.
+    const perSecond = Math.min(hourly / 3600, 0.99 / rangeSeconds);
+    const ago = `(${endSeconds} - time())`;
+    const size = `${quota} * (${share} - ${perSecond} * ${ago} - ${jump} * (${ago} > bool 60))`;
+    const empty = quota / 1000;
+    if (only === undefined) return `clamp_min(${always(selector, size)}, ${empty})`;
     const one = narrowed(selector, [{ metric: '', label: 'instance', operator: '=', value: only }]);
-    return `(${always(one, size)} or ${always(selector, quota / 1000)})`;
+    return `clamp_min(${always(one, size)} or ${always(selector, 0)}, ${empty})`;
   };
   return withSelectors(expr, ({ selector, range, delays }) => {
     if (!isSize(selector) && !isQuota(selector)) return undefined;
-    const series = isSize(selector) ? sizes(selector) : always(selector, quota);
-    const step = `${Math.max(everySeconds, Math.floor(promSeconds(range?.trim() ?? '') / 240) || 0)}s`;
+    const seconds = promSeconds(range?.trim() ?? '') || 0;
+    const series = isSize(selector) ? sizes(selector, seconds) : always(selector, quota);
+    const step = `${Math.max(everySeconds, Math.floor(seconds / 240))}s`;
     const subquery = `${series}[${range ?? step}:${step}]${delays}`;
     return range ? subquery : `last_over_time(${subquery})`;
   });
