@@ -522,6 +522,30 @@ describe('a write whose event a watch dropped', () => {
     expect(judged(more, [putEvent('z', 13)])).toMatchObject(notLost);
   });
 
+  test.for([
+    [{ kind: 'put', key: 'k/2', value: 'value-11' }, [keyValue('k/2', 11)]],
+    [{ kind: 'delete', key: 'k/2' }, []],
+  ] as const)('is not decided if %j timed out, and has no event either', ([request, left]) => {
+    const kvs = [...left, ...values(10).slice(1), keyValue('z', 12)];
+    const more = [
+      notOk('unknown', request, { at: 11 }),
+      put('z', 12, { at: 12 }),
+      finalRead(kvs, 12),
+    ];
+    expect(judged(more, [putEvent('z', 12)])).toMatchObject(notLost);
+  });
+
+  test('does not hide the loss of one of the keys of a lease', () => {
+    const [a, b] = [keyValue('a', 11), keyValue('b', 12)].map((kv) => ({ ...kv, lease: '7' }));
+    const more = [
+      put('a', 11, { at: 11 }),
+      put('b', 12, { at: 12 }),
+      finalRead([a!, ...values(10)], 12),
+    ];
+    const seen = [a!, b!].map((kv) => ({ type: 'put', kv }) as const);
+    expect(judged(more, seen).status).toBe('violated');
+  });
+
   test('is lost if it deleted a range whose keys are still there', () => {
     const remove = { kind: 'delete', key: 'k/', end: 'k0' } as const;
     const deleted = ok(remove, { kind: 'delete', revision: 11, deleted: 9 }, { at: 11 });

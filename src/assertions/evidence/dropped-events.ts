@@ -3,12 +3,16 @@ import {
   type Executed,
   executedRequests,
   type KeyValue,
+  revisionOf,
+  type SingleRequest,
+  singleRequests,
   type WatchEvent,
   wrote,
 } from '../../record/history/operation.ts';
 import { inRange } from './effects.ts';
 import { covers, type EventLog, keyOf } from './event-log.ts';
 import type { FinalRead } from './final-read.ts';
+import { identity } from './unacknowledged.ts';
 
 /**
  * An acknowledged write without an event was lost, or the watches have dropped its event. This returns the log as it
@@ -16,11 +20,14 @@ import type { FinalRead } from './final-read.ts';
  */
 export function withDroppedEvents(epoch: Epoch, log: EventLog, final: FinalRead) {
   const silent = new Map<number, readonly Executed[]>();
+  const unsure: SingleRequest[] = [];
+  const isSilent = (revision: number): boolean =>
+    !log.events.has(revision) && covers(log, revision);
   for (const { request, outcome } of epoch.operations()) {
+    if (outcome.status === 'unknown') unsure.push(...singleRequests(request));
     if (outcome.status !== 'ok' || !wrote(outcome.result)) continue;
     const { revision } = outcome.result;
-    if (!log.events.has(revision) && covers(log, revision))
-      silent.set(revision, executedRequests(request, outcome.result));
+    if (isSilent(revision)) silent.set(revision, executedRequests(request, outcome.result));
   }
   if (silent.size === 0) return undefined;
   const events = new Map(log.events);
@@ -37,16 +44,36 @@ export function withDroppedEvents(epoch: Epoch, log: EventLog, final: FinalRead)
       ?.flatMap((each) => eventsOf(each, revision, live).map(applied));
     events.set(revision, replayed ?? events.get(revision)?.map(applied) ?? []);
   }
-  // Such watches may also have dropped the end of a lease.
-  const ended = [...live.values()]
-    .filter(({ key, lease }) => lease !== undefined && !final.values.has(key))
-    .map(({ key }) => ({ type: 'delete', key, modRevision: final.revision }) as const);
-  if (ended.length > 0)
-    events.set(final.revision, [...(events.get(final.revision) ?? []), ...ended]);
+  for (const event of unacknowledged(unsure, live, final))
+    if (event.type === 'delete' || isSilent(event.kv.modRevision))
+      events.set(revisionOf(event), [...(events.get(revisionOf(event)) ?? []), event]);
   return { log: { ...log, events }, dropped: silent.size };
 }
 
 type Live = Map<string, KeyValue>;
+
+/** What else such watches may have dropped: the ends of leases, and writes whose outcome is unknown. */
+function* unacknowledged(
+  unsure: readonly SingleRequest[],
+  live: Live,
+  { values, revision }: FinalRead,
+): Generator<WatchEvent> {
+  const puts = new Set(
+    unsure.flatMap((one) => (one.kind === 'put' ? identity(one.key, one.value) : [])),
+  );
+  for (const kv of values.values())
+    if (puts.has(identity(kv.key, kv.value))) yield { type: 'put', kv };
+  // The end of a lease deletes all its keys at once.
+  const alive = new Set([undefined, ...values.values().map(({ lease }) => lease)]);
+  for (const { key, lease } of live.values()) {
+    if (values.has(key)) continue;
+    if (
+      !alive.has(lease) ||
+      unsure.some((one) => one.kind === 'delete' && inRange(key, one.key, one.end))
+    )
+      yield { type: 'delete', key, modRevision: revision };
+  }
+}
 
 function eventsOf({ request, result }: Executed, modRevision: number, live: Live): WatchEvent[] {
   const { key } = request;
