@@ -1,5 +1,5 @@
 import { supports } from '../releases/features.ts';
-import { ofAuthority, peerCertificateOf } from './read-certificates.ts';
+import { peerCertificateOf } from './read-certificates.ts';
 import { settingOf } from './retention.ts';
 import type { Problem } from './rule.ts';
 import type { ClusterState, MemberState } from './state.ts';
@@ -9,17 +9,22 @@ export type Certificate = NonNullable<ClusterState['certificates']>[number];
 /** Peer certificates that still work only because the connections are older. */
 export function refusedPeers(state: ClusterState): Problem[] {
   const peers = peersIn(state);
-  // Another expired authority would have kept drill from connecting.
   const authorities = (state.certificates ?? []).filter(
-    ({ whose, isCopy }) =>
-      whose.endsWith(ofAuthority) && !isCopy && peers.some(({ own }) => !own.isAutomatic),
+    ({ isOfPeers, isCopy }) => isOfPeers && !isCopy && peers.length > 0,
   );
+  // Nobody can dial such a member, but it works over the connections that it opens.
+  const [misnamed, ...more] = peers.filter(({ own }) => own.onlyFor !== undefined);
+  const isAdmitted =
+    more.length === 0 && peers.every((each) => each === misnamed || each.has(/skip.client.san/i));
   return [
     ...peers.flatMap(({ own }) => (own.isUnusable ? unusable(own) : [])),
     ...[...peers.map(({ own }) => own), ...authorities].flatMap((each) =>
       hasExpired(each, state) ? expired(each) : [],
     ),
-    ...wronglyRenewed(state).filter(({ severity }) => severity === 'failure'),
+    ...wronglyRenewed(state).filter(
+      ({ severity, member }) =>
+        severity === 'failure' && !(isAdmitted && member === misnamed?.name),
+    ),
   ];
 }
 

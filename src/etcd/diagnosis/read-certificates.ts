@@ -107,6 +107,9 @@ export async function readCertificates(
     .flatMap(([, chain]) => certificatePath(chain, trusted.filter(isRoot)).path.slice(1))
     .filter((each) => !isRoot(each) && isRenewed(each));
   const ofMembers = paths.flatMap(({ whose, path }) => (whose === clientCertificate ? [] : path));
+  const ofPeers = paths.flatMap(({ whose, path }) =>
+    whose.startsWith(peerCertificateOf('')) ? path : [],
+  );
   const nameInChain = (each: X509Certificate): string =>
     [...ofMembers, ...outdated].some(({ raw }) => raw.equals(each.raw))
       ? `the certificate of ${isRoot(each) ? 'a root' : 'an intermediate'} ${ofAuthority}`
@@ -157,6 +160,8 @@ export async function readCertificates(
         ...(!found &&
           (isRoot(certificate) || isRenewed(certificate)) &&
           !isTrusted(certificate) && { isCopy: true }),
+        ...(!found &&
+          ofPeers.some(({ raw }) => raw.equals(certificate.raw)) && { isOfPeers: true }),
         ...(isTrusted(certificate) && { beginsAt: certificate.validFromDate.toISOString() }),
         ...(peer && trusted.length > 0 && { isSigned }),
         ...((whose === clientCertificate || hidesRoot(whose)) && !isSigned && { isSigned: false }),

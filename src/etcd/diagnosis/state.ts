@@ -220,6 +220,8 @@ export const clusterState = z.object({
         beginsAt: z.string().optional(),
         /** Of a member, client or intermediate authority, if it is a few days at most. */
         lifetimeMs: z.number().optional(),
+        /** Of an authority: whether a peer certificate relies on it. */
+        isOfPeers: z.boolean().optional(),
         /** Whether its port answers that it cannot load it. */
         isUnusable: z.boolean().optional(),
         /** The names in the certificate of a peer port, if the address of the port is not one of them. */

@@ -526,3 +526,17 @@ test('an intermediate authority that only the client sends is part of its certif
   const found = await readCertificates([{ member: 'm1', address, tls }]);
   expect(found.map(({ whose }) => whose)).toContain("the client certificate's issuer");
 });
+
+test('tells whether peers rely on an intermediate authority, or only clients', async () => {
+  const root = await createAuthority('root');
+  const { cert, key, intermediate } = await certificateByIntermediate(root, new Date('2099-01-01'));
+  await using server = createServer({ cert: Buffer.concat([cert, intermediate]), key });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const peerUrls = [`https://${address}`];
+  const peer = { id: '1', name: 'm1', peerUrls, clientUrls: [], isLearner: false };
+  expect((await readCertificates([], [peer]))[1]).toHaveProperty('isOfPeers', true);
+  const [, ofClients] = await readCertificates([{ member: 'm1', address, tls: { ca: root.ca } }]);
+  expect(ofClients).toMatchObject({ whose: 'the certificate of an intermediate authority' });
+  expect(ofClients).not.toHaveProperty('isOfPeers');
+});

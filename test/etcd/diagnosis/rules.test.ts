@@ -4502,13 +4502,26 @@ test.for([
 });
 
 test.for([
-  [{}, {}, 1],
-  [{ isCopy: true }, {}, 0],
-  [{}, { isAutomatic: true }, 0],
-] as const)('an expired authority with %j and a peer with %j', ([authority, peer, length]) => {
+  [{ isOfPeers: true }, 1],
+  [{ isOfPeers: true, isCopy: true }, 0],
+  [{}, 0],
+] as const)('peers refuse an expired authority with %j: %i', ([authority, length]) => {
   const certificates = [
-    { whose: 'the peer certificate of m2', ...peer },
+    { whose: 'the peer certificate of m2' },
     { whose: 'the certificate of an intermediate authority', endsAt: startedAt, ...authority },
   ];
   expect(refusedPeers({ ...healthy, certificates })).toHaveLength(length);
+});
+
+test.for([
+  [[], ['m2'], 1],
+  [['--peer-skip-client-san-verification'], ['m2'], 0],
+  [['--peer-skip-client-san-verification'], ['m2', 'm3'], 2],
+])('with %j, peers refuse %j for a wrong address: %i', (row) => {
+  const [flags, misnamed, length] = row as [string[], string[], number];
+  const certificates = names.map((name) => ({
+    whose: `the peer certificate of ${name}`,
+    ...(misnamed.includes(name) && { onlyFor: 'other.invalid' }),
+  }));
+  expect(refusedPeers({ ...healthy, ...all({ flags }), certificates })).toHaveLength(length);
 });
