@@ -65,7 +65,8 @@ export async function takeBackup(request: BackupRequest): Promise<Backup> {
     await writeStream(source, part, signal);
     const summary = await readBack(source, part);
     if (summary.revision < known.revision) throw lags(source, summary.revision, known);
-    await refuseAhead(source, status, summary);
+    // A survivor may have the last copy, and the keys are not affected.
+    if (request.known) await refuseAhead(source, status, summary);
     if (summary.alarms.some(({ alarm }) => alarm === 'CORRUPT')) throw corrupt(source);
     const comparison = request.cluster
       ? await compareData(source, summary, request.cluster)
@@ -149,7 +150,7 @@ async function refuseAhead(
     .catch(() => undefined);
   if (status?.memberId === memberId && status.revision < revision)
     throw new DrillError(
-      `The snapshot of ${source.target.member} ends at revision ${revision}, but that member is only at ${status.revision}: its database is damaged. Take the backup from another member, and replace this one.`,
+      `The snapshot of ${source.target.member} ends at revision ${revision}, but that member is only at ${status.revision}: its database is damaged. Take the backup from another member, and replace this one. If there is none, run \`etcdctl snapshot save\` before it restarts.`,
       exitCode.violated,
     );
 }
