@@ -61,14 +61,10 @@ export function openWatchStream(
     tellEnd?.(name);
     tellEnd = undefined;
   };
-  const end = (why: string): void => {
-    ended = why;
-    finish();
-  };
   const onRecord = (record: WatchRecord): void => {
     sink.watch(record);
     if (record.kind === 'created') isCreated = true;
-    if (record.kind === 'canceled') end(whyCanceled(record));
+    if (record.kind === 'canceled') ended = whyCanceled(record);
     compactRevision ??= record.compactRevision;
     headerRevision = Math.max(headerRevision, record.revision);
     for (const event of record.events) seenRevision = Math.max(seenRevision, revisionOf(event));
@@ -77,7 +73,10 @@ export function openWatchStream(
     stream: name,
     nowMs,
     onRecord,
-    onEnd: (failure) => end(failure?.message ?? 'ended by etcd'),
+    onEnd(end) {
+      ended = end?.message ?? 'ended by etcd';
+      finish();
+    },
   });
   const until = async (
     subject: string,

@@ -1,23 +1,34 @@
 import { expect, test } from 'vitest';
 import { judgeHistory } from '../../src/checker/judge.ts';
+import type { WatchRecord } from '../../src/record/history/operation.ts';
 import { put, putEvent, stream } from '../fixtures/run-builder.ts';
 import { ampleBudget } from './support/budget.ts';
+
+const operations = [put('a', 2, { at: 10 }), put('b', 3, { at: 20 }), put('c', 4, { at: 21_000 })];
+
+/** A watch from `a` to `last` that got only the event of `a`. */
+const watchTo = (last: string): WatchRecord[] =>
+  stream('m1', [putEvent('a', 2)]).map((record) =>
+    record.kind === 'created' ? { ...record, request: { key: 'a', end: `${last}~` } } : record,
+  );
+
+function stateOf(watchRecords: readonly WatchRecord[], untilMs: number | undefined) {
+  const openUntilMs = untilMs === undefined ? {} : { 'm1-1': untilMs };
+  const results = judgeHistory({ operations, watchRecords, openUntilMs }, ampleBudget());
+  return results.find(({ property }) => property === 'watch.reliable')?.state;
+}
 
 test.for([
   ['b', Infinity, 'unknown'],
   ['b', 20_000, 'legal'],
   ['b', undefined, 'legal'],
   ['a', Infinity, 'legal'],
-] as const)('a watch of %s that is open until %s and got only `a` is %s', ([key, ms, state]) => {
-  const operations = [
-    put('a', 2, { at: 10 }),
-    put('b', 3, { at: 20 }),
-    put('c', 4, { at: 21_000 }),
-  ];
-  const watchRecords = stream('m1', [putEvent('a', 2)]).map((record) =>
-    record.kind === 'created' ? { ...record, request: { key: 'a', end: `${key}~` } } : record,
-  );
-  const openUntilMs = ms === undefined ? {} : { 'm1-1': ms };
-  const results = judgeHistory({ operations, watchRecords, openUntilMs }, ampleBudget());
-  expect(results.find(({ property }) => property === 'watch.reliable')?.state).toBe(state);
+] as const)('a quiet watch up to %s that is open until %s is %s', ([last, untilMs, state]) =>
+  expect(stateOf(watchTo(last), untilMs)).toBe(state),
+);
+
+test('a watch that etcd canceled may be quiet', () => {
+  const records = watchTo('b');
+  const canceled = { ...records[1]!, kind: 'canceled', events: [] } as const;
+  expect(stateOf([...records, canceled], Infinity)).toBe('legal');
 });

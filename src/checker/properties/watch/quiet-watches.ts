@@ -1,4 +1,4 @@
-import { type Columns, opKind, opStatus, wants } from '../../columns/columns.ts';
+import { type Columns, opKind, opStatus, recordKind, wants } from '../../columns/columns.ts';
 import { entriesAt, entryAt } from '../../revision/event-log.ts';
 import { type StreamPass, streamName } from './stream-state.ts';
 
@@ -33,6 +33,9 @@ export function explainQuiet(pass: StreamPass, reached: number): string | undefi
   const { replay, knownTo } = known.byRevision;
   const untilMs = known.openUntilMs[stream.name];
   if (untilMs === undefined || !stream.created) return undefined;
+  const { kind, firstOf } = columns.records;
+  if (kind.subarray(firstOf[index], firstOf[index + 1]).includes(recordKind.canceled))
+    return undefined;
   const due = Math.min(overdueRevision(columns, index, untilMs), knownTo);
   for (
     let revision = Math.max(reached, columns.startRevision) + 1;
