@@ -20,6 +20,7 @@ import { atTime, defineCheck, type Findings } from './assertion.ts';
 import { couldNotRejoin, wasBroughtDown } from './evidence/caused-exits.ts';
 import { membersAt, neverStarted, votersAt } from '../facts/cluster.ts';
 import { exitReason, isAboutUser } from './evidence/exit-reason.ts';
+import { hiddenCrashes } from './evidence/hidden-crashes.ts';
 import { neverRecovered } from './evidence/never-recovered.ts';
 import { tooLate } from './evidence/stalls.ts';
 import { quorumStopped } from './evidence/without-quorum.ts';
@@ -101,6 +102,7 @@ function judge(run: RecordedRun): Findings {
   const findings = {
     violations: [
       ...[...down, ...crashed].filter((last) => !left.includes(last)).map(tell),
+      ...hiddenCrashes(run),
       ...(first === undefined && !isCut ? refusedWrites(run) : []),
       ...(down.length === 0 ? neverRecovered(run, unasked) : []),
       ...revisions.map(apartAtOnce),

@@ -1,4 +1,6 @@
+import { membersAt } from '../facts/cluster.ts';
 import { isExternal } from '../facts/external.ts';
+import { faultsOf } from '../facts/faults.ts';
 import { isCrash } from '../facts/stops.ts';
 import { versionAt } from '../facts/versions.ts';
 import { listed } from '../lib/listed.ts';
@@ -128,9 +130,38 @@ function unexplainedRestarts(run: RecordedRun, exits: readonly StateChange[]): s
   });
 }
 
+/** Without these counters, only refused connections show that a member was down. */
+function unexplainedRefusals(run: RecordedRun): string[] {
+  const counted = eventsOf(run, 'metrics').filter(({ values }) => commitCount in values);
+  const left = new Set(
+    membersAt(run, Infinity).filter((name) => counted.every(({ member }) => member !== name)),
+  );
+  const isKnown = (name: string, t: number): boolean => {
+    const own = eventsOf(run, 'member.state').filter(({ member }) => member === name);
+    return (
+      (own.findLast((change) => change.t <= t)?.state ?? 'running') !== 'running' ||
+      own.some((change) => Math.abs(change.t - t) < noticesWithinMs) ||
+      faultsOf(run).some(
+        ({ injectingMs, overMs }) => injectingMs <= t && t < overMs + noticesWithinMs,
+      )
+    );
+  };
+  const found: string[] = [];
+  for (const { member, returnedMs, outcome } of left.size > 0 ? run.history.operations() : []) {
+    if (outcome.status !== 'never-sent' || !outcome.error.message.includes('ECONNREFUSED'))
+      continue;
+    if (left.has(member) && !isKnown(member, returnedMs) && left.delete(member))
+      found.push(
+        `${member} refused connections ${atTime(returnedMs)}, and drill cannot tell whether it crashed`,
+      );
+  }
+  return found;
+}
+
 /** What may have been a crash on an external cluster. */
 const unexplained = (run: RecordedRun, exits: readonly StateChange[]): string[] => [
   ...unexplainedRestarts(run, exits),
+  ...unexplainedRefusals(run),
   ...exits.flatMap((exit) => {
     // A regular stop ends with 0 or SIGTERM. Static pods report no code.
     const [, code] = /^exit code (\d+)/.exec(exit.detail ?? '') ?? [];

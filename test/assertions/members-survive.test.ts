@@ -10,6 +10,7 @@ import {
   membership,
   memberState,
   powerLossEvents,
+  notOk,
   runOf,
   view,
 } from '../fixtures/run-builder.ts';
@@ -148,6 +149,18 @@ test('is skipped on a cluster that drill did not start', () => {
   const { history, events } = runOf({ events: [state(1500, 'exited', 'exit code 0: no log')] });
   const start = { kind: 'shared', startedMs: 0, restoredRevision: 1, state: () => [] } as const;
   expect(judge({ events, history: { ...history, began: start } }).status).toBe('not-exercised');
+});
+
+test.for([
+  ['', [], 'inconclusive'],
+  [', but drill had killed it', [state(1000, 'killed')], 'not-exercised'],
+  [' during a fault', faultEvents({ injectedMs: 1000 }), 'not-exercised'],
+] as const)('an external member without metrics refuses connections%s', ([, more, status]) => {
+  const began = { kind: 'shared', startedMs: 0, restoredRevision: 1, state: () => [] } as const;
+  const error = { code: -1, message: 'connect ECONNREFUSED 127.0.0.1:2379' };
+  const read = notOk('never-sent', { kind: 'range', key: 'k' }, { at: 8000, member: 'm2' }, error);
+  const { history, events } = runOf({ events: [...more], operations: [read] });
+  expect(judge({ events, history: { ...history, began } }).status).toBe(status);
 });
 
 test('is inconclusive if only its metrics show that an external member restarted', () => {
