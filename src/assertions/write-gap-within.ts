@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { faultsOf } from '../facts/faults.ts';
 import { idleMs } from '../facts/idle.ts';
-import { stepsWithId, type Step } from '../facts/steps.ts';
+import { stepsOf, stepsWithId, type Step } from '../facts/steps.ts';
 import {
   gapsOver,
   lengthOf,
@@ -97,6 +97,7 @@ function judge(run: RecordedRun, { within: boundMs, during }: z.output<typeof op
             ...over.map(({ step, span, doubt }) => doubt && `${tell(step, span)}, but ${doubt}`),
             ...steps.flatMap((step) => [...unseenStops(run, step), ...unseenFaults(run, step)]),
             ...looked.flatMap(({ step, gap }) => unseen(step, gap, boundMs)),
+            ...outagesAfter(run, steps, boundMs),
           ],
     counts: { steps: steps.length, writes: acknowledged },
     measurements: looked.map(({ step, gap }, index) =>
@@ -109,6 +110,32 @@ function judge(run: RecordedRun, { within: boundMs, during }: z.output<typeof op
       ),
     ),
     held: `Writes paused for at most ${formatDuration(longestMs)} (limit ${formatDuration(boundMs)}) in ${amount(steps.length, 'step')}${apart}`,
+  });
+}
+
+/** Longer than an election, which may happen at any time. */
+const outageMs = 3000;
+
+/** The limit is not for the pause between two steps, but an outage in it may be a late effect of the first. */
+function outagesAfter(run: RecordedRun, steps: readonly Step[], boundMs: number): string[] {
+  const pauses = steps.flatMap(({ name, endMs: startMs }) => {
+    const endMs = stepsOf(run).find((next) => next.startMs >= startMs)?.startMs ?? startMs;
+    const isStruck =
+      nextStrikeMs(run, startMs) < endMs ||
+      faultsOf(run).some(({ injectingMs, overMs }) => injectingMs < endMs && startMs < overMs);
+    const isShort = endMs - startMs <= outageMs;
+    return isStruck || isShort
+      ? []
+      : { name, startMs, endMs, earliestMs: startMs, mayBeIdle: true };
+  });
+  if (pauses.length === 0) return [];
+  const gaps = writeGaps(run, pauses);
+  return pauses.flatMap(({ name, endMs }, index) => {
+    const { longest } = gaps[index] ?? {};
+    const tookMs = longest ? Math.min(endMs, longest.endMs) - longest.startMs : 0;
+    return tookMs > Math.max(boundMs, outageMs)
+      ? `No write acknowledged for ${formatDuration(tookMs)} in the pause after "${name}"`
+      : [];
   });
 }
 

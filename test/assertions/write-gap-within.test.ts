@@ -317,3 +317,17 @@ test('a compaction that times out after the last write is no gap', () => {
   const judged = (...operations: (typeof slow)[]) => assertion.judge(runOf({ events, operations }));
   expect(judged(...steady(500, 4000), slow)).toEqual(judged(...steady(500, 4000)));
 });
+
+test.for([
+  [2000, [], 'held'],
+  [6000, [], 'inconclusive'],
+  [6000, faultEvents({ injectedMs: 3000, revertedMs: 8000 }), 'held'],
+] as const)('a gap of %i ms in the pause between two steps', ([gapMs, faults, status]) => {
+  const operations = [...steady(500, 3000), ...steady(3000 + gapMs, 14_000)];
+  const waiting = notOk('unknown', aPut, { at: 3000, client: 2 });
+  const run = runOf({
+    events: [...step('m1', 1000, 2000), ...faults, ...step('m2', 12_000, 13_000)],
+    operations: [...operations, waiting].toSorted((a, b) => a.returnedMs - b.returnedMs),
+  });
+  expect(assertion.judge(run).status).toBe(status);
+});
