@@ -106,7 +106,10 @@ export function labelTrapIn({ expr, forMs, labels = '{}' }: Rule): string | unde
   const isOne = matchersOf(expr).some(
     ({ label, operator }) => label === 'instance' && operator === '=',
   );
-  return isPerMember && !isOne && /"instance":"[^"{]*"/.test(labels)
+  const [, instance] = /"instance":"((?:[^"\\]|\\.)*)"/.exec(labels) ?? [];
+  const isSame =
+    instance !== undefined && !/\{\{.*(?:instance|pod|node|host|member)/i.test(instance);
+  return isPerMember && !isOne && isSame
     ? 'its label `instance` may make the alerts of two members equal, and Prometheus then drops both'
     : undefined;
 }
