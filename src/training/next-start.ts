@@ -17,6 +17,7 @@ export interface NextStart {
   readonly fileProblems: readonly string[];
 }
 
+const urls = /^(?:https?:\/\/(?:[\w.-]+|\[[\da-f]*:[\da-f:]*\]):\d+(?:,(?!$)|$))+$/;
 const aSwitch = /^(?:[01tTfF]|true|True|TRUE|false|False|FALSE)$/;
 
 /** A member with data ignores how it joined its cluster. The others change nothing that an exercise is about. */
@@ -24,10 +25,7 @@ const harmlessValues = new Map([
   ['initial-cluster', /^[^"'\n]+$/],
   ['initial-cluster-state', /^(?:new|existing)$/],
   ['initial-cluster-token', /^.*$/],
-  [
-    'initial-advertise-peer-urls',
-    /^(?:https?:\/\/(?:[\w.-]+|\[[\da-f]*:[\da-f:]*\]):\d+(?:,(?!$)|$))+$/,
-  ],
+  ['initial-advertise-peer-urls', urls],
   ['force-new-cluster', aSwitch],
   // With a leading 0, it is octal.
   ['snapshot-count', /^(?:0|[1-9]\d{0,17})$/],
@@ -79,13 +77,13 @@ function isOfOtherType(word: string, name: string, last = ''): boolean {
   );
 }
 
-/** An invalid value of these ends etcd, even if a valid one follows. */
-const parsedEachTime = [
-  'force-new-cluster',
-  'initial-advertise-peer-urls',
-  'initial-cluster-state',
-  'snapshot-count',
-];
+const parsedEachTime = ['force-new-cluster', 'initial-cluster-state', 'snapshot-count'];
+
+/** Whether a value ends etcd, even if a valid one follows. */
+const isFatal = (name: string, value: string): boolean =>
+  name.endsWith('-urls')
+    ? !urls.test(value)
+    : parsedEachTime.includes(name) && !isHarmless(name, value);
 
 /** The value of every flag by name, whether written as `--name=value`, `-name=value` or two words. */
 export function flagValues(flags: readonly string[]): Map<string, string> {
@@ -94,7 +92,7 @@ export function flagValues(flags: readonly string[]): Map<string, string> {
   for (const word of flags) {
     const [, name, value] = /^--?([\w-]+)(?:=(.*))?$/.exec(word) ?? [];
     const earlier = values.get(name ?? '');
-    if (name && earlier && parsedEachTime.includes(name) && !isHarmless(name, earlier)) continue;
+    if (name && earlier && isFatal(name, earlier)) continue;
     const isSwitch = name === 'force-new-cluster';
     // No line has a line break, so that is no valid value.
     const bare = isSwitch || !harmlessValues.has(name ?? '') ? 'true' : '\n';

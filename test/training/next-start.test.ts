@@ -97,3 +97,11 @@ test('a replaced number is valid before 1, which could also be a switch', () => 
   const flags = [...now.flags, '--max-snapshots=1'];
   expect(changes(['--max-snapshots=5', ...flags], { now: { ...now, flags } })).toEqual([]);
 });
+
+test('an invalid URL counts, even if a valid one follows', () => {
+  const running = { ...now, flags: [...now.flags, '--advertise-client-urls=http://m1:2379'] };
+  const next = { ...running, flags: ['--advertise-client-urls=m1:2379', ...running.flags] };
+  expect(changesAtNextStart({ now: running, next, keepsData: true, fileProblems: [] })).toEqual([
+    expect.stringContaining('`--advertise-client-urls`'),
+  ]);
+});
