@@ -30,8 +30,7 @@ export function readClusterState({ database }: SnapshotFile) {
   for (const [id] of [...entries('members'), ...entries('members_removed')])
     if (!/^[\da-f]{1,16}$/i.test(id))
       throw damaged(database.path, `${JSON.stringify(id)} is not the id of a member`);
-  const downgrade = cluster.get('downgrade')?.toString() ?? '';
-  const [, downgradeTo] = /"target-version":"([\d.]+)","enabled":true/.exec(downgrade) ?? [];
+  const downgradeTo = downgradeIn(database.path, cluster.get('downgrade'));
   const auth = new Map(entries('auth'));
   for (const [name, value] of [...meta, ...auth])
     if (formats.get(name)?.test(value.toString('hex')) === false)
@@ -124,6 +123,23 @@ function versionIn(path: string, kind: string, value: Buffer | undefined): strin
   const version = value?.toString();
   if (version === undefined || /^[34]\.\d+\.0(?:-[\w.]+)?$/.test(version)) return version ?? '';
   throw damaged(path, `its ${kind} version is ${JSON.stringify(version)}`);
+}
+
+const downgradeSchema = z.object({
+  'target-version': z.string().default(''),
+  enabled: z.boolean().default(false),
+});
+
+/** The version to which a downgrade is enabled. etcd panics on a record that it cannot read. Exported for its test. */
+export function downgradeIn(path: string, value: Buffer | undefined): string | undefined {
+  if (value === undefined) return undefined;
+  try {
+    const { enabled, 'target-version': to } = downgradeSchema.parse(JSON.parse(value.toString()));
+    if (enabled && !/^\d+\.\d+\.\d+$/.test(to)) throw new Error(`it is to ${JSON.stringify(to)}`);
+    return enabled ? to : undefined;
+  } catch (error) {
+    throw damaged(path, `its downgrade is unreadable (${messageOf(error)})`);
+  }
 }
 
 /** Eight bytes, big-endian; of a revision that is its main part. */

@@ -121,7 +121,6 @@ describe('rejects an inconsistent database with a valid hash', () => {
   const lastBranchKey = lastChild + whole.readUInt32LE(lastChild);
   const bucketHeader = (name: string): number =>
     whole.indexOf(name, bucketsOf(whole).page) + name.length;
-  const leafBefore = whole.readBigUInt64LE(lastChild - 8);
   test.each<[string, (database: Buffer) => void, string]>([
     [
       'two damaged meta pages',
@@ -186,7 +185,12 @@ describe('rejects an inconsistent database with a valid hash', () => {
     [
       'a key of a branch below the keys before it',
       (db) => db.writeBigUInt64BE(1n, lastBranchKey),
-      `page ${leafBefore} has keys that its parent places elsewhere`,
+      `page ${leaf / pageBytes} has keys that its parent places elsewhere`,
+    ],
+    [
+      'a key of a branch just below the first key of its page',
+      (db) => db.write('^', lastBranchKey + 8),
+      `page ${leaf / pageBytes} has keys that its parent places elsewhere`,
     ],
     [
       'a branch without children',

@@ -55,10 +55,13 @@ interface Level {
   readonly below?: Buffer | undefined;
 }
 
-/** bbolt does not open a database in which a search would miss a key. */
+/**
+ * bbolt does not open a database in which a search would miss a key. When it rewrites a page, it finds it in its parent by
+ * the first key, and otherwise keeps a pointer to the freed one.
+ */
 const isWithin = (node: BoltNode, from: Buffer, below: Buffer | undefined): boolean =>
   node.count === 0 ||
-  (node.key(0).compare(from) >= 0 && (!below || node.key(node.count - 1).compare(below) < 0));
+  (node.key(0).equals(from) && (!below || node.key(node.count - 1).compare(below) < 0));
 
 const follows = (key: Buffer, before: Buffer, order: WalkOrder): boolean =>
   (order === 'ascending' ? key.compare(before) : before.compare(key)) > 0;
