@@ -37,7 +37,7 @@ export default command({
   ],
   exitCodes: {
     0: 'The backup was taken and verified',
-    1: 'A snapshot was rejected and no member served a good one, or etcd has lost keys',
+    1: 'A snapshot was rejected and no member served a good one, or etcd has lost keys or leases',
     3: 'The backup could not be taken, or old ones could not be removed',
   },
   run: async (flags) => {

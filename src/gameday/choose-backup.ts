@@ -63,11 +63,11 @@ const isUnfit = ({ manifest }: KeptBackup): boolean =>
 
 function refuseUnfit(unfit: KeptBackup | undefined): void {
   if (unfit === undefined) return;
-  const { survivor, lostKeys, takenAt } = unfit.manifest;
+  const { survivor, lostKeys, orphanedKeys, takenAt } = unfit.manifest;
   const newest = `The newest backup, ${unfit.path},`;
-  if (lostKeys)
+  if (lostKeys ?? orphanedKeys)
     throw new DrillError(
-      `${newest} ${lacksKeys(lostKeys)}. \`drill diagnose --backup DIR\` says what to do.`,
+      `${newest} ${lostKeys ? lacksKeys(lostKeys) : 'lacks the lease of a key'}. \`drill diagnose --backup DIR\` says what to do.`,
       exitCode.violated,
     );
   throw new DrillError(

@@ -166,10 +166,9 @@ export async function afterFault(
   return { state: stop.aborted ? 'stopped' : 'passed', result };
 }
 
-/** `backup` succeeds if a majority has its data, but the cluster is broken. Exported for its test. */
+/** `backup` succeeds if it could keep a file. Each of its warnings means that the file or a member is damaged. Exported for its test. */
 export const foundDifference = ({ code, output }: Pick<CellEnd, 'code' | 'output'>): boolean =>
-  code === exitCode.held &&
-  /^ +WARNING: the (?:data of .* differs|snapshot of .* was rejected)/m.test(output);
+  code === exitCode.held && /^saved [\s\S]*^ +WARNING: /m.test(output);
 
 /** `rehearse` has one exit code for a damaged backup and for a rehearsal that cannot run, for example without Docker. */
 async function isDamaged(backup: string, stop: AbortSignal): Promise<boolean> {

@@ -12,7 +12,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { onlyOwnKeys } from '../../src/backup/rehearse/only-own-keys.ts';
 import { openSnapshot } from '../../src/backup/snapshot/open-snapshot.ts';
 import type { KeptBackup } from '../../src/backup/take/rotate.ts';
-import { comparisonLines, rejectedLine } from '../../src/cli/backup/backup-lines.ts';
+import { comparisonLines, orphanLines, rejectedLine } from '../../src/cli/backup/backup-lines.ts';
 import { faultsOf } from '../../src/facts/faults.ts';
 import { backupToRehearse, requireNewest } from '../../src/gameday/choose-backup.ts';
 import {
@@ -173,7 +173,8 @@ test('a backup that finds a member with other data fails its stage', () => {
     return foundDifference({ code: 0, output: ['saved a.db', ...lines].join('\n') });
   };
   expect([findsWith([]), findsWith(['m3'])]).toEqual([false, true]);
-  expect(foundDifference({ code: 0, output: `saved a.db\n${rejectedLine('m1')}` })).toBe(true);
+  for (const line of [rejectedLine('m1'), ...orphanLines(1)])
+    expect(foundDifference({ code: 0, output: `saved a.db\n${line}` })).toBe(true);
 });
 
 test('a fault after which a member stays unhealthy fails its stage', async () => {
@@ -235,6 +236,7 @@ test.for<[string, string, (folder: string) => unknown]>([
   ['failed', 'is incomplete', (folder) => rmSync(keep(folder, 3))],
   ['inconclusive', 'has no valid manifest', (folder) => rmSync(`${keep(folder, 3)}.json`)],
   ['inconclusive', 'has no valid manifest', (folder) => truncateSync(`${keep(folder, 3)}.json`)],
+  ['failed', 'lacks the lease', (folder) => keep(folder, 3, 0, { orphanedKeys: 1 })],
   ['failed', 'lacks 2 keys', (folder) => keep(folder, 3, 0, { lostKeys: 2 })],
   ['inconclusive', 'is of a survivor', (folder) => keep(folder, 3, 0, { survivor: true })],
   [

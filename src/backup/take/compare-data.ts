@@ -6,9 +6,10 @@ import { askForAccess } from '../../etcd/diagnosis/read-access.ts';
 import type { Silence } from '../../etcd/explain-silence.ts';
 import type { FoundCluster, FoundMember } from '../../etcd/find-members.ts';
 import { hashInTurn, mostHashedBytes } from '../../etcd/hash-in-turn.ts';
+import { isProxy } from '../../etcd/is-proxy.ts';
 import { DrillError, exitCode, messageOf } from '../../lib/errors.ts';
 import { listed } from '../../lib/listed.ts';
-import { bytes, visible } from '../../report/format.ts';
+import { amount, bytes, visible } from '../../report/format.ts';
 import type { SnapshotSummary } from '../snapshot/open-snapshot.ts';
 import { readRevisions } from './acknowledged.ts';
 
@@ -46,6 +47,12 @@ export async function compareData(
   // A member that was restarted no longer counts lost keys, so all are asked.
   const asked = [source, ...alike.map(({ target }) => clients.use(openClient(target)))];
   const counts = await Promise.all(asked.map((client) => countKeys(client, backup.revision)));
+  // A proxy with a namespace counts only its own.
+  if (typeof counts[0] === 'number' && counts[0] < backup.keys && !(await isProxy(source)))
+    throw new DrillError(
+      `The snapshot of ${source.target.member} has ${amount(backup.keys, 'key')}, but that member counts only ${counts[0]}: its database is damaged. Take the backup from another member, and replace this one.`,
+      exitCode.violated,
+    );
   const lostKeys = Math.max(...counts.filter((count) => typeof count === 'number')) - backup.keys;
   const uncounted = typeof counts[0] === 'string' ? [`the number of keys (${counts[0]})`] : [];
   return {
@@ -85,7 +92,9 @@ async function compareMembers(
   const others = members.filter((each) => each !== own && !each.info.isLearner);
   const { dbSizeInUseBytes: size = own.status.dbSizeBytes } = own.status;
   const isLarge = size > mostHashedBytes;
-  const hashed = isLarge ? [] : await byHash(source, own, others, revision);
+  const hashed = isLarge
+    ? []
+    : await byHash(source, own, others, await hashableFrom(source, revision));
   const drifts = await driftsOf(own, others);
   const lacking = await lackedBy(own, others, authEnabled);
   const [ownLacks, ...theyLack] = lacking.map((entries) => entries?.join());
@@ -154,6 +163,13 @@ interface Result {
   readonly data?: 'same' | 'ahead' | 'behind' | `lacks ${string}` | number;
   /** Why it was not compared. */
   readonly reason?: string;
+}
+
+/** For the revision of a compaction, etcd repeats the hash of that time. That of a later one covers the same records. */
+async function hashableFrom(source: EtcdClient, revision: number): Promise<number> {
+  const before = await countKeys(source, revision - 1);
+  if (!`${before}`.includes('compacted')) return revision;
+  return Math.max(revision, (await openAdmin(source).status()).revision);
 }
 
 async function byHash(

@@ -35,6 +35,8 @@ const manifestSchema = z.strictObject({
   survivor: z.literal(true).optional(),
   /** How many keys etcd counted, but had lost from its database. */
   lostKeys: z.int().optional(),
+  /** How many keys have a lease that the file lacks. */
+  orphanedKeys: z.int().optional(),
   /** How many members the database has, but not the member list. Only since 3.6, which lists them after a restart. */
   staleMembers: z.int().optional(),
   /** Active alarms, which a restore brings back. */
@@ -45,7 +47,8 @@ const manifestSchema = z.strictObject({
 export type Manifest = z.infer<typeof manifestSchema>;
 
 /** Whether a backup has everything that its cluster had acknowledged. */
-export const isWhole = ({ survivor, lostKeys }: Manifest): boolean => !survivor && !lostKeys;
+export const isWhole = ({ survivor, lostKeys, orphanedKeys }: Manifest): boolean =>
+  !survivor && !lostKeys && !orphanedKeys;
 
 export const manifestPath = (backup: string): string => `${backup}.json`;
 

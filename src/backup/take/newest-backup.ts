@@ -82,8 +82,8 @@ export function newestFinds(backups: readonly KeptBackup[], cluster: Omit<Identi
     .filter((backup) => takenMs(backup) <= askedMs)
     .toSorted((a, b) => takenMs(b) - takenMs(a));
   if (newest === undefined || isOfAnother(newest, revision, askedMs)) return undefined;
-  const { takenAt, lostKeys, staleMembers } = newest.manifest;
-  return { takenAt, lostKeys, staleMembers };
+  const { takenAt, lostKeys, orphanedKeys, staleMembers } = newest.manifest;
+  return { takenAt, lostKeys, orphanedKeys, staleMembers };
 }
 
 /** Older backups still have the keys that a cluster has lost, and reading one of those would end the member. */

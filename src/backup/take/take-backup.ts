@@ -78,6 +78,7 @@ export async function takeBackup(request: BackupRequest): Promise<Backup> {
       ...manifestOf({ ...summary, members }, status, known),
       ...(request.known === undefined && { survivor: true }),
       ...(comparison?.lostKeys && { lostKeys: comparison.lostKeys }),
+      ...(summary.orphanedKeys && { orphanedKeys: summary.orphanedKeys }),
       ...(staleMembers > 0 && { staleMembers }),
       file,
       takenAt,

@@ -41,6 +41,7 @@ export async function reportAndRotate(
   const removed: string[] = [];
   try {
     if (lostKeys) throw incomplete(lostKeys);
+    if (orphanedKeys) throw withoutLeases();
     await rotate(removed);
   } finally {
     if (json)
@@ -71,5 +72,11 @@ const staleLine = (count: number): string =>
 const incomplete = (lostKeys: number): DrillError =>
   new DrillError(
     `The new backup ${lacksKeys(lostKeys)}, so no older backup was removed. A compaction can lose keys that one transaction deleted and rewrote (https://github.com/etcd-io/etcd/issues/22376), and a read of such a key ends the member. Copy the older backups to another folder. Then restart the members one by one, and write the keys again; an older backup has their earlier values, for \`drill recover --from\`.`,
+    exitCode.violated,
+  );
+
+const withoutLeases = (): DrillError =>
+  new DrillError(
+    'The new backup lacks the lease of a key, so no older backup was removed. Name another member first in `--endpoints`. If its backup lacks the lease, too, find the key with `etcdctl get -w json` and `etcdctl lease list`, and delete it.',
     exitCode.violated,
   );

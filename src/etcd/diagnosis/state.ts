@@ -270,6 +270,7 @@ export const clusterState = z.object({
     .object({
       takenAt: z.string(),
       lostKeys: z.number().optional(),
+      orphanedKeys: z.number().optional(),
       staleMembers: z.number().optional(),
     })
     .optional(),

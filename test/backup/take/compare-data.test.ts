@@ -1,3 +1,4 @@
+import { fromBinary } from '@bufbuild/protobuf';
 import { expect, test } from 'vitest';
 import { compareData } from '../../../src/backup/take/compare-data.ts';
 import { comparisonLines } from '../../../src/cli/backup/backup-lines.ts';
@@ -7,9 +8,11 @@ import { type FoundCluster, findMembers } from '../../../src/etcd/find-members.t
 import {
   AuthUserGetResponseSchema,
   AuthUserListResponseSchema,
+  HashKVRequestSchema,
   HashKVResponseSchema,
   LeaseLeasesResponseSchema,
   MemberListResponseSchema,
+  RangeRequestSchema,
   RangeResponseSchema,
   StatusResponseSchema,
 } from '../../../src/etcd/proto/etcd_pb.js';
@@ -29,6 +32,7 @@ async function compared(
     dbSize = 0n,
     users = [],
     auth = [],
+    compacted,
     backup = { authEnabled: false, users: 0, roles: 0 },
   }: {
     revisions?: readonly bigint[];
@@ -36,7 +40,9 @@ async function compared(
     dbSize?: bigint;
     users?: readonly (string[] | null)[];
     auth?: readonly boolean[];
-    backup?: { authEnabled: boolean; users: number; roles: number };
+    /** The revision of a compaction, for which all members repeat the same old hash. */
+    compacted?: bigint;
+    backup?: { authEnabled: boolean; users: number; roles: number; keys?: number };
   } = {},
 ) {
   await using stack = new AsyncDisposableStack();
@@ -72,7 +78,15 @@ async function compared(
       MemberList: answer(MemberListResponseSchema, { header, members }),
       ...(hash !== undefined && { HashKV: answer(HashKVResponseSchema, { header, hash }) }),
     };
-    const etcd = stack.use(await startFakeEtcd((method) => answers[method] ?? denied));
+    const answerTo = (method: string, request: Uint8Array): FakeAnswer => {
+      if (method === 'HashKV' && fromBinary(HashKVRequestSchema, request).revision === compacted)
+        return answer(HashKVResponseSchema, { header, hash: 1 });
+      const at = method === 'Range' ? fromBinary(RangeRequestSchema, request).revision : 0n;
+      return at > 0n && at < (compacted ?? 0n)
+        ? { code: 11, details: 'etcdserver: mvcc: required revision has been compacted' }
+        : (answers[method] ?? denied);
+    };
+    const etcd = stack.use(await startFakeEtcd(answerTo));
     clients.push(stack.use(openClient({ member: `endpoint ${index + 1}`, address: etcd.address })));
   }
   const [source] = clients;
@@ -192,4 +206,14 @@ test('counts the keys behind a proxy, whose members are unknown', async () => {
 test('says that roles are not compared if there are more than 100 users', async () => {
   const backup = { authEnabled: false, users: 101, roles: 1 };
   expect((await compared([7, 7], [], [], { backup })).neverCompared).toBe('passwords and roles');
+});
+
+test('does not trust the hash of a compaction after the next write', async () => {
+  const later = { compacted: 10n, revisions: [11n, 11n, 11n] };
+  await expect(compared([8, 7, 7], [], [], later)).rejects.toThrow('The data of m1 differs');
+});
+
+test('rejects a backup with more keys than its member counts', async () => {
+  const backup = { authEnabled: false, users: 0, roles: 0, keys: 2 };
+  await expect(compared([7], [], [], { backup, counts: [1n] })).rejects.toThrow('counts only 1');
 });

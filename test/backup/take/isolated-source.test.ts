@@ -28,7 +28,7 @@ async function member(open: AsyncDisposableStack, id: bigint, status = {}, refus
       return answer(SnapshotResponseSchema, { blob: goldenSnapshot('3.5.35') });
     return refusals-- > 0
       ? { code: 14, details: 'etcdserver: no leader' }
-      : answer(RangeResponseSchema, { header });
+      : answer(RangeResponseSchema, { header, count: 191n });
   });
   return open.use(openClient({ member: `m${id}`, address: open.use(etcd).address }));
 }

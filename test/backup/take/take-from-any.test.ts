@@ -18,7 +18,7 @@ import { goldenSnapshot, temporaryFolder } from '../../fixtures/snapshots.ts';
 const header = { clusterId: 0xaan, memberId: 1n, revision: 10n };
 const denied: FakeAnswer = { code: 7, details: 'etcdserver: permission denied' };
 const answers: Readonly<Record<string, FakeAnswer>> = {
-  Range: answer(RangeResponseSchema, { header }),
+  Range: answer(RangeResponseSchema, { header, count: 191n }),
   Status: answer(StatusResponseSchema, { header, version: '3.7.4', leader: 1n }),
 };
 
@@ -157,7 +157,7 @@ test('does not take the majority for lagging if one member is at a higher revisi
   for (const { ID, name } of members) {
     const own = { ...header, memberId: ID, revision: ID === 3n ? 35n : 10n };
     const all: typeof answers = {
-      Range: answer(RangeResponseSchema, { header: own }),
+      Range: answer(RangeResponseSchema, { header: own, count: 191n }),
       Status: answer(StatusResponseSchema, { header: own, version: '3.5.35', leader: 1n }),
       MemberList: answer(MemberListResponseSchema, { members }),
       Snapshot: answer(SnapshotResponseSchema, { blob: goldenSnapshot('3.5.35') }),

@@ -93,6 +93,9 @@ test.for([3, undefined])('warns of stale members in the database: %s', async (st
 test('warns of keys whose lease is missing', async () => {
   const told: string[] = [];
   const print = (text: string) => told.push(text);
-  await reportAndRotate({ ...backup, orphanedKeys: 1 }, false, () => Promise.resolve([]), print);
+  const rotate = () => Promise.reject(new Error('rotated'));
+  await expect(
+    reportAndRotate({ ...backup, orphanedKeys: 1 }, false, rotate, print),
+  ).rejects.toThrow('no older backup was removed');
   expect(told.join()).toContain('WARNING: it lacks the lease of 1 key');
 });

@@ -4525,3 +4525,10 @@ test.for([
   }));
   expect(refusedPeers({ ...healthy, ...all({ flags }), certificates })).toHaveLength(length);
 });
+
+test('warns of keys whose lease the newest backup lacks', () => {
+  const state = { ...healthy, backupFinds: { takenAt, orphanedKeys: 1 } };
+  expect(rules['stored-data'](state)).toMatchObject({
+    problems: [{ why: expect.stringContaining('lacks the lease of 1 key') }],
+  });
+});

@@ -6,7 +6,7 @@ import { isRecent } from './backup.ts';
 
 /** No request shows this damage without harm, but `drill backup` finds it in the snapshot. */
 export const storedData: Rule = (state) => {
-  const { takenAt, lostKeys, staleMembers } = state.backupFinds ?? {};
+  const { takenAt, lostKeys, orphanedKeys, staleMembers } = state.backupFinds ?? {};
   const backup = `the backup of ${takenAt}`;
   const problems: Problem[] = [];
   if (takenAt && lostKeys) {
@@ -18,6 +18,13 @@ export const storedData: Rule = (state) => {
       remedy: `${mayCrash ? 'Restart the members one by one. ' : ''}Write the keys again; an older backup has their earlier values, for \`drill recover --from\`. Then take a new backup`,
     });
   }
+  if (orphanedKeys)
+    problems.push({
+      severity: 'warning',
+      why: `${backup} lacks the lease of ${amount(orphanedKeys, 'key')}: after a restore, or a restart of its member, such keys never expire`,
+      remedy:
+        'Back up another member. If its backup has the leases, replace the first one. Otherwise delete the keys',
+    });
   if (staleMembers)
     problems.push({
       severity: 'warning',
