@@ -57,6 +57,7 @@ const reconnectsWithinMs = 10_000;
  * failure, because links are cut.
  */
 export async function requireLinks(members: readonly SurveyedMember[]): Promise<void> {
+  if (members.length < 2) return;
   const untilMs = performance.now() + reconnectsWithinMs;
   for (;;) {
     const { state, answering } = await read(members, {});
