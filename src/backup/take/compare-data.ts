@@ -48,9 +48,10 @@ export async function compareData(
   const asked = [source, ...alike.map(({ target }) => clients.use(openClient(target)))];
   const counts = await Promise.all(asked.map((client) => countKeys(client, backup.revision)));
   // A proxy with a namespace counts only its own.
-  if (typeof counts[0] === 'number' && counts[0] < backup.keys && !(await isProxy(source)))
+  const hasMore = members.length > 0 && typeof counts[0] === 'number' && counts[0] < backup.keys;
+  if (hasMore && !(await isProxy(source)))
     throw new DrillError(
-      `The snapshot of ${source.target.member} has ${amount(backup.keys, 'key')}, but that member counts only ${counts[0]}: its database is damaged. Take the backup from another member, and replace this one.`,
+      `The snapshot of ${source.target.member} has ${amount(backup.keys, 'key')}, but that member counts only ${counts[0]}: its database is damaged. Take the backup from another member, and replace this one. If there is none, run \`etcdctl snapshot save\` before it restarts.`,
       exitCode.violated,
     );
   const lostKeys = Math.max(...counts.filter((count) => typeof count === 'number')) - backup.keys;
@@ -168,8 +169,13 @@ interface Result {
 /** For the revision of a compaction, etcd repeats the hash of that time. That of a later one covers the same records. */
 async function hashableFrom(source: EtcdClient, revision: number): Promise<number> {
   const before = await countKeys(source, revision - 1);
-  if (!`${before}`.includes('compacted')) return revision;
-  return Math.max(revision, (await openAdmin(source).status()).revision);
+  if (!`${before}`.includes('compacted') || typeof (await countKeys(source, revision)) === 'string')
+    return revision;
+  // Without an answer, the hash fails too, and says so.
+  const status = await openAdmin(source)
+    .status()
+    .catch(() => undefined);
+  return Math.max(revision, status?.revision ?? 0);
 }
 
 async function byHash(

@@ -1,3 +1,4 @@
+import { rm } from 'node:fs/promises';
 import { DrillError, exitCode, messageOf } from '../../lib/errors.ts';
 import { nameOneCluster, SeveralClusters } from '../../etcd/by-cluster.ts';
 import type { EtcdClient, EtcdTarget } from '../../etcd/client.ts';
@@ -6,6 +7,7 @@ import { remedyFor, type Silence } from '../../etcd/explain-silence.ts';
 import { findMembers } from '../../etcd/find-members.ts';
 import { acknowledged, medianOf, needsRoot, readRevisions } from './acknowledged.ts';
 import { findSplit } from '../../etcd/split-cluster.ts';
+import { manifestPath } from './manifest.ts';
 import { noPassword, survivors } from './survivors.ts';
 import { type Backup, type BackupRequest, MemberLags, takeBackup } from './take-backup.ts';
 import { NotWritten } from './write-stream.ts';
@@ -38,13 +40,21 @@ export async function takeFromAny(
     : votersFirst(clients, members);
   const refused: Silence[] = [];
   let code: DrillError['code'] = exitCode.couldNotRun;
+  /** It lacks a lease, so it is kept only until another member has served one. */
+  let flawed: Backup | undefined;
+  const served = (backup: Backup): ClusterBackup => ({
+    ...backup,
+    answering: members.map(({ target }) => target),
+    rejected: refused.flatMap(({ target, error }) => (isOfData(error) ? target.member : [])),
+  });
   for (const source of sources) {
     try {
       const backup = await takeBackup({ ...request, ...(cluster && { cluster }), source, known });
-      const rejected = refused.flatMap(({ target, error }) =>
-        isOfData(error) ? target.member : [],
-      );
-      return { ...backup, answering: members.map(({ target }) => target), rejected };
+      if (flawed && flawed.path !== backup.path)
+        for (const path of [flawed.path, manifestPath(flawed.path)]) await rm(path);
+      flawed = backup;
+      if (!backup.orphanedKeys || source === sources.at(-1)) return served(backup);
+      throw new DrillError('Its snapshot lacks the lease of a key.', exitCode.violated);
     } catch (error) {
       request.signal?.throwIfAborted();
       if (error instanceof NotWritten) throw error;
@@ -54,6 +64,7 @@ export async function takeFromAny(
       onRefused(reasonOf({ target: source.target, error }));
     }
   }
+  if (flawed) return served(flawed);
   const [advice] = refused.flatMap((each) => {
     const said = messageOf(each.error);
     if (isSurvivor && needsLogin(said)) return noPassword;

@@ -77,6 +77,6 @@ const incomplete = (lostKeys: number): DrillError =>
 
 const withoutLeases = (): DrillError =>
   new DrillError(
-    'The new backup lacks the lease of a key, so no older backup was removed. Name another member first in `--endpoints`. If its backup lacks the lease, too, find the key with `etcdctl get -w json` and `etcdctl lease list`, and delete it.',
+    'The new backup lacks the lease of a key, so no older backup was removed. Name other members in `--endpoints`. If their snapshots lack the lease, too, find the key with `etcdctl get -w json` and `etcdctl lease list`, and delete it.',
     exitCode.violated,
   );

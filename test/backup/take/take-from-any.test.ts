@@ -1,4 +1,5 @@
 import { once } from 'node:events';
+import { readdirSync } from 'node:fs';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { checkServerIdentity, type PeerCertificate } from 'node:tls';
 import { expect, test } from 'vitest';
@@ -14,6 +15,7 @@ import {
 import { createAuthority } from '../../../src/cluster/pods/authority.ts';
 import { answer, type FakeAnswer, startFakeEtcd } from '../../fixtures/fake-etcd.ts';
 import { goldenSnapshot, temporaryFolder } from '../../fixtures/snapshots.ts';
+import { withoutLeases } from '../../fixtures/without-leases.ts';
 
 const header = { clusterId: 0xaan, memberId: 1n, revision: 10n };
 const denied: FakeAnswer = { code: 7, details: 'etcdserver: permission denied' };
@@ -172,11 +174,17 @@ test('does not take the majority for lagging if one member is at a higher revisi
   });
 });
 
-test('names a member whose snapshot is damaged, but not one that refuses to serve it', async () => {
+const whole = goldenSnapshot('3.5.35');
+const leaseless = withoutLeases(whole);
+
+test.for([
+  ['a damaged one, and none', [Buffer.alloc(4096 + 32), undefined, whole], '3', ['m1']],
+  ['one without leases', [leaseless, whole, whole], '2', ['m1']],
+  ['only ones without leases', [leaseless, leaseless, undefined], '2', ['m1', 'm2']],
+] as const)('keeps one snapshot if members serve %s', async ([, blobs, id, rejected]) => {
   using folder = temporaryFolder();
   await using open = new AsyncDisposableStack();
   const members = [1n, 2n, 3n].map((ID) => ({ ID, name: `m${ID}` }));
-  const blobs = [Buffer.alloc(4096 + 32), undefined, goldenSnapshot('3.5.35')];
   const clients = [];
   for (const [index, { ID, name }] of members.entries()) {
     const [own, blob] = [{ ...header, memberId: ID }, blobs[index]];
@@ -190,7 +198,9 @@ test('names a member whose snapshot is damaged, but not one that refuses to serv
     clients.push(open.use(openClient({ member: name, address })));
   }
   const request = { folder: folder.path, now: () => new Date() };
-  expect((await takeFromAny(clients, request, () => undefined)).rejected).toEqual(['m1']);
+  const backup = await takeFromAny(clients, request, () => undefined);
+  expect(backup).toMatchObject({ rejected, manifest: { member: { id } } });
+  expect(readdirSync(folder.path)).toHaveLength(2);
 });
 
 test('rejects a snapshot that is ahead of its member', async () => {
