@@ -546,6 +546,11 @@ describe('a write whose event a watch dropped', () => {
     expect(judged(more, seen).status).toBe('violated');
   });
 
+  test('is lost if no revision is left for a delete that timed out', () => {
+    const unsure = notOk('unknown', { kind: 'delete', key: 'k/5' }, { at: 11 });
+    expect(judged([unsure, finalRead(others, 10)], []).status).toBe('violated');
+  });
+
   test('is lost if it deleted a range whose keys are still there', () => {
     const remove = { kind: 'delete', key: 'k/', end: 'k0' } as const;
     const deleted = ok(remove, { kind: 'delete', revision: 11, deleted: 9 }, { at: 11 });

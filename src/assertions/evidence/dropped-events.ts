@@ -44,8 +44,15 @@ export function withDroppedEvents(epoch: Epoch, log: EventLog, final: FinalRead)
       ?.flatMap((each) => eventsOf(each, revision, live).map(applied));
     events.set(revision, replayed ?? events.get(revision)?.map(applied) ?? []);
   }
+  // A deletion needs a revision that nothing else has.
+  let free = final.revision;
+  while (events.has(free)) free -= 1;
+  const isPossible = (event: WatchEvent): boolean =>
+    event.type === 'put'
+      ? isSilent(event.kv.modRevision)
+      : (live.get(event.key)?.modRevision ?? 0) < free;
   for (const event of unacknowledged(unsure, live, final))
-    if (event.type === 'delete' || isSilent(event.kv.modRevision))
+    if (isPossible(event))
       events.set(revisionOf(event), [...(events.get(revisionOf(event)) ?? []), event]);
   return { log: { ...log, events }, dropped: silent.size };
 }
