@@ -108,7 +108,8 @@ export function labelTrapIn({ expr, forMs, labels = '{}' }: Rule): string | unde
   );
   const [, instance] = /"instance":"((?:[^"\\]|\\.)*)"/.exec(labels) ?? [];
   const isSame =
-    instance !== undefined && !/\{\{.*(?:instance|pod|node|host|member)/i.test(instance);
+    instance !== undefined &&
+    !/\{\{[^}]*(?:instance|pod|node|host|member|server|addr|\b(?:ip|name)\b)/i.test(instance);
   return isPerMember && !isOne && isSame
     ? 'its label `instance` may make the alerts of two members equal, and Prometheus then drops both'
     : undefined;

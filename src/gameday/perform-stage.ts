@@ -166,9 +166,12 @@ export async function afterFault(
   return { state: stop.aborted ? 'stopped' : 'passed', result };
 }
 
-/** `backup` succeeds if it could keep a file. Each of its warnings means that the file or a member is damaged. Exported for its test. */
+/**
+ * `backup` succeeds if it could keep a file. Its warnings mean that the file does not restore or a member is damaged, except that of
+ * unlisted members, which a removal explains. Exported for its test.
+ */
 export const foundDifference = ({ code, output }: Pick<CellEnd, 'code' | 'output'>): boolean =>
-  code === exitCode.held && /^saved [\s\S]*^ +WARNING: /m.test(output);
+  code === exitCode.held && /^saved [\s\S]*^ +WARNING: (?!the database has)/m.test(output);
 
 /** `rehearse` has one exit code for a damaged backup and for a rehearsal that cannot run, for example without Docker. */
 async function isDamaged(backup: string, stop: AbortSignal): Promise<boolean> {

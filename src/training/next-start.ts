@@ -82,7 +82,7 @@ const parsedEachTime = ['force-new-cluster', 'initial-cluster-state', 'snapshot-
 /** Whether a value ends etcd, even if a valid one follows. */
 const isFatal = (name: string, value: string): boolean =>
   name.endsWith('-urls')
-    ? !urls.test(value)
+    ? !urls.test(value.replaceAll(/\bunixs?:/g, 'http:'))
     : parsedEachTime.includes(name) && !isHarmless(name, value);
 
 /** The value of every flag by name, whether written as `--name=value`, `-name=value` or two words. */
