@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { eventsOf } from '../../src/record/journal/recorded-run.ts';
 import { durable } from '../../src/assertions/durable.ts';
+import { finalReads } from '../../src/assertions/evidence/final-read.ts';
 import type { Operation } from '../../src/record/history/operation.ts';
 import { readHistory } from '../../src/record/history/read.ts';
 import { openHistoryWriter } from '../../src/record/history/writer.ts';
@@ -146,19 +147,23 @@ describe('`drill run partition`', () => {
     await copyFile(join(run.folder, 'journal.jsonl'), join(altered, 'journal.jsonl'));
     const lost = await loseOneWrite(join(run.folder, 'history.bin'), join(altered, 'history.bin'));
     const verdict = durable().judge(await readRun(altered));
-    expect(verdict).toMatchObject({ status: 'violated', counts: { lost: 1 } });
-    expect(JSON.stringify(verdict)).toContain(`\\"${lost}\\"`);
+    // The value that it replaced is gone, too, and may count as a second loss.
+    expect(verdict).toMatchObject({
+      status: 'violated',
+      counts: { lost: expect.toBeOneOf([1, 2]) },
+    });
+    expect(JSON.stringify(verdict)).toContain(`watchers saw no event at revision ${lost}"`);
   });
 });
 
 /**
  * Copies a history as if one acknowledged put had been lost: no watch and no read has it. Returns
- * its key.
+ * its revision.
  */
-async function loseOneWrite(from: string, to: string): Promise<string> {
+async function loseOneWrite(from: string, to: string): Promise<number> {
   const history = readHistory(from);
   const operations = [...history.operations()];
-  const { key, value, revision } = putInTheMiddle(operations);
+  const { value, revision } = lastingPut(operations);
   const writer = openHistoryWriter(to);
   for (const operation of operations) writer.operation(withoutValue(operation, value));
   for (const record of history.watchRecords()) {
@@ -166,18 +171,22 @@ async function loseOneWrite(from: string, to: string): Promise<string> {
     if (events.length > 0 || record.events.length === 0) writer.watch({ ...record, events });
   }
   await writer.close();
-  return key;
+  return revision;
 }
 
 type WatchEvent = Parameters<ReturnType<typeof openHistoryWriter>['watch']>[0]['events'][number];
 const eventRevision = (event: WatchEvent): number =>
   event.type === 'put' ? event.kv.modRevision : event.modRevision;
 
-function putInTheMiddle(operations: readonly Operation[]) {
-  const puts = operations.filter(
-    ({ request, outcome }) => request.kind === 'put' && outcome.status === 'ok',
+/** One that the final read has. The loss of one that was overwritten looks like an event that the watches dropped. */
+function lastingPut(operations: readonly Operation[]) {
+  const [final] = finalReads(operations);
+  const found = operations.find(
+    ({ request, outcome }) =>
+      request.kind === 'put' &&
+      outcome.status === 'ok' &&
+      final?.values.get(request.key)?.modRevision === outcome.result.revision,
   );
-  const found = puts[Math.floor(puts.length / 2)];
   if (found?.request.kind !== 'put' || found.outcome.status !== 'ok')
     throw new Error('the run acknowledged no put');
   return { ...found.request, revision: found.outcome.result.revision };

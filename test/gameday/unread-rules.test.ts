@@ -13,7 +13,8 @@ test('`check` and a stage say that the name of an alert may be wrong if no rule 
     else response.end(JSON.stringify({ data: { result: [] } }));
   });
   await once(gateway.listen(0, '127.0.0.1'), 'listening');
-  const prometheus = `http://127.0.0.1:${(gateway.address() as AddressInfo).port}`;
+  // drill remembers the addresses that have listed rules, and an earlier test may have had this port.
+  const prometheus = `http://127.0.0.1:${(gateway.address() as AddressInfo).port}/gateway`;
   const misspelt = { prometheus, alert: 'EtcdMembrDown' };
   const plan = planSchema.parse({
     name: 'gateway',

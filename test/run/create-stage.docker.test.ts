@@ -103,8 +103,10 @@ test('records the clients of a timeline, and closes them with the run', async ()
     'drill/leases/2.0',
   ]);
   expect(recorder.events).toMatchObject([
+    { type: 'observation', name: 'watch-stream', data: { isOpen: true } },
     { type: 'observation', name: 'trigger', data: { proved: true, evidence: 'it was seen' } },
     { type: 'observation', name: 'trigger', data: { proved: false, evidence: 'not awaited' } },
+    { type: 'observation', name: 'watch-stream', data: { isOpen: false } },
   ]);
 }, 60_000);
 
