@@ -48,7 +48,7 @@ export async function firingFillings(
   const warns = async (database: Database): Promise<boolean> =>
     (await fires(database)) || fires({ ...database, hourly: 0.1 });
   const members = [...(await queryBy('instance', prometheus, 'last_over_time(up[7d])')).keys()];
-  const forEach = async (database: Database, ask: typeof fires): Promise<boolean> =>
+  const withEachAlone = async (database: Database, ask: typeof fires): Promise<boolean> =>
     (await Promise.all(members.map((only) => ask({ ...database, only })))).every(Boolean);
   // A limit in bytes is meant for a quota that drill does not know.
   const full = { quota: readsQuota(expr) ? quotas.usual : quotas.test, share: 0.995 };
@@ -56,10 +56,10 @@ export async function firingFillings(
   const found: Record<Filling, boolean> = {
     quarter: await fires({ quota: quotas.large, share: 0.25 }),
     third: await fires(third),
-    'one-third': await forEach(third, fires),
+    'one-third': await withEachAlone(third, fires),
     full: await warns(full),
     earlier: (await Promise.all(earlier.map((each) => fires({ ...full, ...each })))).includes(true),
-    'one-full': await forEach(full, warns),
+    'one-full': await withEachAlone(full, warns),
   };
   return fillings.filter((name) => found[name]);
 }

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { converges } from '../../src/assertions/converges.ts';
 import { hiddenCrashes } from '../../src/assertions/evidence/hidden-crashes.ts';
 import { memberState, runOf } from '../fixtures/run-builder.ts';
 
@@ -14,5 +15,7 @@ test.for([
     memberState('m2', state, 3000),
     ...(isStarted ? [memberState('m2', 'starting', 4000)] : []),
   ];
-  expect(hiddenCrashes(runOf({ events }))).toHaveLength(length);
+  const run = runOf({ events });
+  expect(hiddenCrashes(run)).toHaveLength(length);
+  expect(JSON.stringify(converges().judge(run)).includes('m2 crashed at')).toBe(length > 0);
 });

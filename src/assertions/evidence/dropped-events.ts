@@ -51,7 +51,7 @@ export function withDroppedEvents(epoch: Epoch, log: EventLog, final: FinalRead)
     event.type === 'put'
       ? isSilent(event.kv.modRevision)
       : (live.get(event.key)?.modRevision ?? 0) < free;
-  for (const event of unacknowledged(unsure, live, final))
+  for (const event of alsoDropped(unsure, live, final))
     if (isPossible(event))
       events.set(revisionOf(event), [...(events.get(revisionOf(event)) ?? []), event]);
   return { log: { ...log, events }, dropped: silent.size };
@@ -60,7 +60,7 @@ export function withDroppedEvents(epoch: Epoch, log: EventLog, final: FinalRead)
 type Live = Map<string, KeyValue>;
 
 /** What else such watches may have dropped: the ends of leases, and writes whose outcome is unknown. */
-function* unacknowledged(
+function* alsoDropped(
   unsure: readonly SingleRequest[],
   live: Live,
   { values, revision }: FinalRead,

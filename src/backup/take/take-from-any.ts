@@ -40,8 +40,8 @@ export async function takeFromAny(
     : votersFirst(clients, members);
   const refused: Silence[] = [];
   let code: DrillError['code'] = exitCode.couldNotRun;
-  /** It lacks a lease, so it is kept only until another member has served one. */
-  let flawed: Backup | undefined;
+  /** One that lacks a lease is kept only until another member has served a snapshot. */
+  let latest: Backup | undefined;
   const served = (backup: Backup): ClusterBackup => ({
     ...backup,
     answering: members.map(({ target }) => target),
@@ -50,9 +50,9 @@ export async function takeFromAny(
   for (const source of sources) {
     try {
       const backup = await takeBackup({ ...request, ...(cluster && { cluster }), source, known });
-      if (flawed && flawed.path !== backup.path)
-        for (const path of [flawed.path, manifestPath(flawed.path)]) await rm(path);
-      flawed = backup;
+      if (latest && latest.path !== backup.path)
+        for (const path of [latest.path, manifestPath(latest.path)]) await rm(path);
+      latest = backup;
       if (!backup.orphanedKeys || source === sources.at(-1)) return served(backup);
       throw new DrillError('Its snapshot lacks the lease of a key.', exitCode.violated);
     } catch (error) {
@@ -64,7 +64,7 @@ export async function takeFromAny(
       onRefused(reasonOf({ target: source.target, error }));
     }
   }
-  if (flawed) return served(flawed);
+  if (latest) return served(latest);
   const [advice] = refused.flatMap((each) => {
     const said = messageOf(each.error);
     if (isSurvivor && needsLogin(said)) return noPassword;

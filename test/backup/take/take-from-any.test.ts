@@ -4,6 +4,7 @@ import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { checkServerIdentity, type PeerCertificate } from 'node:tls';
 import { expect, test } from 'vitest';
 import { adviceFor } from '../../../src/backup/take/acknowledged.ts';
+import { isWhole } from '../../../src/backup/take/manifest.ts';
 import { takeFromAny, votersFirst } from '../../../src/backup/take/take-from-any.ts';
 import { openClient } from '../../../src/etcd/client.ts';
 import {
@@ -201,6 +202,7 @@ test.for([
   const backup = await takeFromAny(clients, request, () => undefined);
   expect(backup).toMatchObject({ rejected, manifest: { member: { id } } });
   expect(readdirSync(folder.path)).toHaveLength(2);
+  expect(isWhole(backup.manifest)).toBe(blobs.at(-1) === whole);
 });
 
 test('rejects a snapshot that is ahead of its member', async () => {

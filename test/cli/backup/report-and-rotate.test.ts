@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { reportAndRotate } from '../../../src/cli/backup/report-and-rotate.ts';
 import { verifiedLines } from '../../../src/cli/backup/verify.ts';
+import { foundDifference } from '../../../src/gameday/perform-stage.ts';
 import { manifest, summary } from '../../fixtures/rehearsal.ts';
 
 const backup = { path: '/backups/new.db', manifest };
@@ -88,6 +89,8 @@ test.for([3, undefined])('warns of stale members in the database: %s', async (st
     (text) => told.push(text),
   );
   expect(told.join().includes('3 members that the cluster does not list')).toBe(staleMembers === 3);
+  // A removal explains them, so they fail no game day.
+  expect(foundDifference({ code: 0, output: told.join('\n') })).toBe(false);
 });
 
 test('warns of keys whose lease is missing', async () => {
