@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { converges } from '../../src/assertions/converges.ts';
 import { hiddenCrashes } from '../../src/assertions/evidence/hidden-crashes.ts';
-import { memberState, runOf } from '../fixtures/run-builder.ts';
+import { faultEvents, memberState, runOf } from '../fixtures/run-builder.ts';
 
 test.for([
   ['served', 'exited', 2000, true, 1],
@@ -18,4 +18,22 @@ test.for([
   const run = runOf({ events });
   expect(hiddenCrashes(run)).toHaveLength(length);
   expect(JSON.stringify(converges().judge(run)).includes('m2 crashed at')).toBe(length > 0);
+});
+
+test.for([
+  ['keeps them', [], 0],
+  ['is removed', [45_000], 0],
+  ['has started with new ones', [35_000], 1],
+] as const)('a member with damaged files that %s', ([, removals, length]) => {
+  const events = [
+    ...faultEvents({ name: 'bit-flip' }).map((event) =>
+      event.type === 'fault.injecting' ? { ...event, targets: ['m2'] } : event,
+    ),
+    ...removals.map((t) => ({ type: 'membership', t, member: 'm2', standing: 'out' }) as const),
+    memberState('m2', 'starting', 40_000),
+    { type: 'view', t: 41_000, member: 'm2', reachable: true, leader: 'm1', term: 2 } as const,
+    memberState('m2', 'exited', 50_000),
+    memberState('m2', 'starting', 51_000),
+  ];
+  expect(hiddenCrashes(runOf({ events }))).toHaveLength(length);
 });

@@ -113,7 +113,7 @@ export const couldNotRejoin = (
     (change) => change.member === member && change.standing === 'out' && change.t < t,
   );
 
-/** Whether the member is down because of drill: it was stopped or removed, a fault ended it, or its files were damaged. */
+/** Whether the member is down because of drill: it was stopped or removed, a fault ended it, or it has damaged files. */
 export const wasBroughtDown = (run: RecordedRun, change: StateChange): boolean =>
   change.state !== 'exited' ||
   wasRemoved(run, change) ||
@@ -122,5 +122,11 @@ export const wasBroughtDown = (run: RecordedRun, change: StateChange): boolean =
     ({ name, targets, injectedMs }) =>
       faultsThatDamageData.includes(name) &&
       targets.includes(change.member) &&
-      injectedMs <= change.t,
+      injectedMs <= change.t &&
+      !statesBetween(
+        run,
+        change.member,
+        whenReplaced(run, change.member, injectedMs),
+        change.t,
+      ).includes('starting'),
   );
