@@ -41,6 +41,10 @@ export function readClusterState({ database }: SnapshotFile) {
   );
   const count = (bucket: string, what: string, fields: Fields): number =>
     countReadable(items(bucket), fields, `one of its ${what}`, database.path);
+  const users = count('authUsers', 'users', [bytes, bytes, bytes, [Varint]]);
+  const authEnabled = auth.get('authEnabled')?.[0] === 1;
+  if (authEnabled && !entries('authUsers').some(isRoot))
+    throw damaged(database.path, 'authentication is on, but no user `root` has the role `root`');
   return {
     version: versionIn(database.path, 'storage', meta.get('storageVersion')),
     clusterVersion: clusterVersion === provisionalVersion ? '' : clusterVersion,
@@ -51,11 +55,15 @@ export function readClusterState({ database }: SnapshotFile) {
     members: entries('members').map(([id, value]) => memberOf(database.path, id, value)),
     alarms: Array.from(items('alarm'), ({ key }) => alarmIn(database.path, key)),
     leases: count('lease', 'leases', [Varint, Varint, Varint]),
-    authEnabled: auth.get('authEnabled')?.[0] === 1,
-    users: count('authUsers', 'users', [bytes, bytes, bytes, [Varint]]),
+    authEnabled,
+    users,
     roles: count('authRoles', 'roles', [bytes, [Varint, bytes, bytes]]),
   };
 }
+
+/** etcd keeps this user and its role, the third field of the record, while authentication is on. */
+const isRoot = ([name, record]: [string, Buffer]): boolean =>
+  name === 'root' && record.includes('\x1a\x04root');
 
 /** Not in the summary, which reports contain. */
 export function readUserNames({ database }: SnapshotFile): string[] {

@@ -65,6 +65,17 @@ describe.each(snapshotVersions)('a snapshot of etcd %s', (version) => {
     );
   });
 
+  test.for([
+    ['root\x0a\x04root', 0],
+    ['\x1a\x04root', 2],
+  ] as const)('refuses authentication with a damaged root: %j', async ([part, offset]) => {
+    using folder = temporaryFolder();
+    const damaged = changed((database) => {
+      for (let at = 0; (at = database.indexOf(part, at)) >= 0;) database.write('s', at + offset);
+    }, goldenSnapshot(version));
+    await expect(openSnapshot(written(folder.path, damaged))).rejects.toThrow('no user `root`');
+  });
+
   test('reports compaction, leases, users, alarms, members and prefixes', async () => {
     using folder = temporaryFolder();
     expect(await openSnapshot(written(folder.path, goldenSnapshot(version)))).toMatchObject({
