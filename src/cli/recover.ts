@@ -23,6 +23,7 @@ import type { Silence } from '../etcd/explain-silence.ts';
 import { type Answer, askStatus, firstVoter, isAnswer } from '../etcd/locate-member.ts';
 import { countKeys } from '../etcd/read-keys.ts';
 import { DrillError, exitCode } from '../lib/errors.ts';
+import { visible } from '../report/format.ts';
 import { accessFlags, on, readTargets } from './access.ts';
 import { command } from './command.ts';
 import { commandLine } from './command-line.ts';
@@ -76,6 +77,11 @@ export default command({
   run: async (given) => {
     if (given.revision !== undefined && given.from !== undefined)
       throw new DrillError('`--revision` and `--from` both say what the keys were. Remove one.');
+    // Node.js replaces such bytes in arguments, so no key would match.
+    if (given.prefix.includes('\uFFFD'))
+      throw new DrillError(
+        `The prefix ${visible(given.prefix)} has bytes that are not UTF-8. Name only the part before them.`,
+      );
     const target = await chosen(await readTargets(given, process.env), given.prefix);
     await using client = openClient(target);
     try {

@@ -24,6 +24,8 @@ test('says that a backup is of another cluster', { timeout: 60_000 }, async () =
   expect((await recover(one)).stderr).toBe('');
   const listed = await drill(['recover', '--prefix', '/', '--yes', '--endpoints', one.address]);
   expect(listed.stderr).toContain('nothing was written');
+  const binary = await drill(['recover', '--prefix', '/\uFFFD', '--endpoints', one.address]);
+  expect(binary.stderr).toContain('bytes that are not UTF-8');
 });
 
 test('writes deleted keys back, and touches nothing else', { timeout: 60_000 }, async () => {
