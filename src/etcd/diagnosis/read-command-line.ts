@@ -43,6 +43,10 @@ const valued = [
   ...urlFlags,
 ];
 
+/** Also with the parts that the names of releases have, as in `etcd-v3.6.16-linux-amd64`. */
+const etcdProgram =
+  /(?:^|\/)etcd(?:[-_.]?(?:v?\d|linux|darwin|amd64|arm64|ppc64le|s390x|bin|server))*$/;
+
 const variables = z.object({ cmdline: z.array(z.string()) });
 
 /** What the flags of a member tell. What is absent can still be set in a file or a variable. */
@@ -66,7 +70,7 @@ function toldBy([program = '', ...words]: readonly string[], isFileKnown: boolea
     .flatMap((word) => /^--?([a-z][a-z\d-]*)(?:=|$)/.exec(word)?.[1] ?? [])
     .map((name) => `--${name}${valued.includes(name) && !hasFile ? `=${valueOf(name)}` : ''}`);
   // A program that embeds etcd, such as k3s, has different flags.
-  const own = /(?:^|\/)etcd(?:-v?[\d.]+)?$/.test(program) && { commandLine };
+  const own = etcdProgram.test(program) && { commandLine };
   if (hasFile) return { ...own };
   const initialCluster = valueOf('initial-cluster');
   return {

@@ -27,6 +27,8 @@ test.each([
     'etcd --feature-gates=A=true --feature-gates B=true',
     Array(2).fill('--feature-gates=A=true,B=true'),
   ],
+  ['/opt/etcd-v3.6.16-linux-amd64 --debug', ['--debug']],
+  ['/etcd-wrapper --debug', undefined],
   ['k3s server --debug', undefined],
 ])('the flags of %s', async (line, flags) => {
   expect((await toldBy(line)).commandLine).toEqual(flags);
