@@ -13,6 +13,8 @@ test.for([
   [[`${slow} ${patient}`, fast, fast], true],
   [[`${slow} ${patient}`, `${slow} ${patient}`, slow], true],
   [[`${fast} ${patient}`, `${fast} ${patient}`, slow], false],
+  [[slow, '--election-timeout=3000', patient], false],
+  [[slow, '--election-timeout=3000 --heartbeat-interval=600', patient], true],
 ] as const)('with the flags %j, the cause remains: %s', async ([flags, remains]) => {
   const must = async (line: string) => {
     // A shell without links: `realpath` prints its argument.

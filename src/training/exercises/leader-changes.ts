@@ -9,7 +9,7 @@ import { flagValues } from '../next-start.ts';
 /** Longer than an election takes. */
 const stalledMs = 2500;
 /** Injecting and reverting a stall prolong it. */
-const marginMs = 500;
+const marginMs = 300;
 const betweenMs = 1500;
 
 export const leaderChanges: Exercise = {
@@ -107,8 +107,11 @@ async function timingOf(shell: Session, name: string) {
   const flags = flagValues(settings.flags);
   // A member waits for the commits of its database, too.
   const folders = [await logFolder(shell, name, settings), await snapFolder(shell, name, settings)];
+  // The last heartbeat may be one interval old, and a follower counts its timeout in whole intervals.
+  const patientMs =
+    Number(flags.get('election-timeout') ?? 0) - 2 * Number(flags.get('heartbeat-interval') ?? 100);
   return {
     isSlow: folders.some((folder) => `${folder}/`.startsWith(`/members/${name}/wal/`)),
-    isImpatient: Number(flags.get('election-timeout') ?? 0) < stalledMs + marginMs,
+    isImpatient: patientMs < stalledMs + marginMs,
   };
 }
