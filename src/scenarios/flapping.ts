@@ -11,7 +11,10 @@ import {
   triggered,
 } from '../index.ts';
 import { formatDuration } from '../lib/duration.ts';
-import { hasMajorityWithoutOne } from '../steps/require-majority-without-one.ts';
+import {
+  hasMajorityWithoutOne,
+  requireMajorityWithoutOne,
+} from '../steps/require-majority-without-one.ts';
 
 /** With etcd's default timeouts. Whoever asks for a shorter cut wants to test one without a campaign. */
 const usuallyCampaignsMs = 2000;
@@ -51,6 +54,8 @@ export default scenario(
   async (stage) => {
     const { cluster, random, parameters } = stage;
     const { target, on, off, cycles } = parameters;
+    // A leader that needs this follower rightly steps down.
+    if (target === 'follower' && on >= stage.electionMs) requireMajorityWithoutOne(cluster);
     const campaignsMs = 2 * stage.electionMs;
     const cuts = `Cuts last at least ${formatDuration(on)}, and a member campaigns within ${formatDuration(campaignsMs)}`;
     if (on >= campaignsMs) stage.trigger(true, cuts);
