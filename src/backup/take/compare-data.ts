@@ -93,9 +93,10 @@ async function compareMembers(
   const others = members.filter((each) => each !== own && !each.info.isLearner);
   const { dbSizeInUseBytes: size = own.status.dbSizeBytes } = own.status;
   const isLarge = size > mostHashedBytes;
-  const hashed = isLarge
-    ? []
-    : await byHash(source, own, others, await hashableFrom(source, revision));
+  const hashed: Result[] = [];
+  for (const at of isLarge ? [] : await revisionsToHash(source, revision))
+    for (const [index, result] of (await byHash(source, own, others, at)).entries())
+      hashed[index] = worse(hashed[index] ?? result, result);
   const drifts = await driftsOf(own, others);
   const lacking = await lackedBy(own, others, authEnabled);
   const [ownLacks, ...theyLack] = lacking.map((entries) => entries?.join());
@@ -166,16 +167,19 @@ interface Result {
   readonly reason?: string;
 }
 
-/** For the revision of a compaction, etcd repeats the hash of that time. That of a later one covers the same records. */
-async function hashableFrom(source: EtcdClient, revision: number): Promise<number> {
+const worse = (one: Result, other: Result): Result =>
+  one.data === 'same' || typeof other.data === 'number' ? other : one;
+
+/** For the revision of a compaction, etcd repeats the hash of that time. That of the next one lacks the values that it replaced. */
+async function revisionsToHash(source: EtcdClient, revision: number): Promise<number[]> {
   const before = await countKeys(source, revision - 1);
   if (!`${before}`.includes('compacted') || typeof (await countKeys(source, revision)) === 'string')
-    return revision;
+    return [revision];
   // Without an answer, the hash fails too, and says so.
   const status = await openAdmin(source)
     .status()
     .catch(() => undefined);
-  return Math.max(revision, status?.revision ?? 0);
+  return (status?.revision ?? 0) > revision ? [revision, revision + 1] : [revision];
 }
 
 async function byHash(

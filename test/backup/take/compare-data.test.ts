@@ -33,6 +33,7 @@ async function compared(
     users = [],
     auth = [],
     compacted,
+    oldHashes = [],
     backup = { authEnabled: false, users: 0, roles: 0 },
   }: {
     revisions?: readonly bigint[];
@@ -42,6 +43,7 @@ async function compared(
     auth?: readonly boolean[];
     /** The revision of a compaction, for which all members repeat the same old hash. */
     compacted?: bigint;
+    oldHashes?: readonly number[];
     backup?: { authEnabled: boolean; users: number; roles: number; keys?: number };
   } = {},
 ) {
@@ -80,7 +82,7 @@ async function compared(
     };
     const answerTo = (method: string, request: Uint8Array): FakeAnswer => {
       if (method === 'HashKV' && fromBinary(HashKVRequestSchema, request).revision === compacted)
-        return answer(HashKVResponseSchema, { header, hash: 1 });
+        return answer(HashKVResponseSchema, { header, hash: oldHashes[index] ?? 1 });
       const at = method === 'Range' ? fromBinary(RangeRequestSchema, request).revision : 0n;
       return at > 0n && at < (compacted ?? 0n)
         ? { code: 11, details: 'etcdserver: mvcc: required revision has been compacted' }
@@ -211,6 +213,9 @@ test('says that roles are not compared if there are more than 100 users', async 
 test('does not trust the hash of a compaction after the next write', async () => {
   const later = { compacted: 10n, revisions: [11n, 11n, 11n] };
   await expect(compared([8, 7, 7], [], [], later)).rejects.toThrow('The data of m1 differs');
+  const replaced = { ...later, oldHashes: [8, 7, 7] };
+  await expect(compared([7, 7, 7], [], [], replaced)).rejects.toThrow('The data of m1 differs');
+  expect((await compared([7, 7, 7], [], [], later)).same).toEqual(['m2', 'm3']);
 });
 
 test('rejects a backup with more keys than its member counts', async () => {
