@@ -36,8 +36,8 @@ export function recordDirectWrites(
           withheld.has(client) && isWrite(request) ? notSent() : perform(request, call),
       };
       originals.set(client, original);
-      client.perform = async (request, call) => {
-        requireRequest(request);
+      client.perform = async (asked, call) => {
+        const request = requireRequest(asked);
         return isRecorded(request)
           ? record(original, { ...options, ...call }).perform(request)
           : original.perform(request, call);

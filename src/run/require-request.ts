@@ -9,9 +9,10 @@ export const requireRequest = <R extends Request>(request: R): R => checked(anyR
 
 export const requireWatch = (request: WatchRequest): WatchRequest => checked(anyWatch, request);
 
+/** Returns a copy: a request is recorded with its answer, and the scenario may change its object before that. */
 function checked<R>(schema: z.ZodType, request: R): R {
   const [issue] = schema.safeParse(request).error?.issues ?? [];
-  if (issue === undefined) return request;
+  if (issue === undefined) return structuredClone(request);
   const wrong = describeIssue(issue, 'request', () => [], request);
   throw new DrillError(`${wrong}. The request was not sent.`);
 }

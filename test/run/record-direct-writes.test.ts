@@ -21,7 +21,11 @@ function start(hasOthers: boolean) {
   const members = [m1];
   const listeners: (() => void)[] = [];
   const recorded: string[] = [];
-  const operation = ({ member }: Operation) => void recorded.push(member);
+  const requests: string[] = [];
+  const operation = ({ member, request }: Operation): void => {
+    recorded.push(member);
+    requests.push(JSON.stringify(request));
+  };
   const recording = recordDirectWrites(
     { members, onMembership: (listener) => void listeners.push(listener) },
     { nowMs: () => 0, sink: { operation, watch: () => undefined } },
@@ -31,7 +35,7 @@ function start(hasOthers: boolean) {
     members.push(member);
     for (const listener of listeners) listener();
   };
-  return { m1, add, recorded, recording };
+  return { m1, add, recorded, requests, recording };
 }
 
 test.each<[Request, boolean, number]>([
@@ -92,6 +96,17 @@ test.each([
   const { m1, recorded } = start(false);
   await expect(m1.client.perform(request as Request, call)).rejects.toThrow(message);
   expect(recorded).toEqual([]);
+});
+
+test('records a request as it was when the scenario sent it', async () => {
+  const { m1, requests } = start(false);
+  const inner = { ...put };
+  const txn: Request = { kind: 'txn', compare: [], success: [inner], failure: [] };
+  const sent = JSON.stringify(txn);
+  const answer = m1.client.perform(txn, call);
+  inner.value = '2';
+  await answer;
+  expect(requests).toEqual([sent]);
 });
 
 test('refuses a write to a key of drill that it cannot record', async () => {
