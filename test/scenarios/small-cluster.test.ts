@@ -25,6 +25,21 @@ test('`backup` kills no leader that the quorum needs', async () => {
   await expect(loaded?.scenario.timeline(stage as never)).rejects.toThrow('needs a majority');
 });
 
+test.each([
+  ['follower', 1000, 'needs a majority'],
+  ['follower', 999, 'far enough'],
+  ['leader', 1000, 'far enough'],
+])('`flapping` cuts off one of two members, the %s, for %d ms: %s', async (target, on, end) => {
+  const [loaded] = await loadScenarios(['flapping']);
+  const stage = {
+    cluster: { members: ['m1', 'm2'] },
+    parameters: { target, on },
+    electionMs: 1000,
+    trigger: () => expect.unreachable('far enough'),
+  };
+  await expect(loaded?.scenario.timeline(stage as never)).rejects.toThrow(end);
+});
+
 test('no follower is isolated to fall behind if the quorum needs it', async () => {
   const stage = { cluster: { members: ['m1', 'm2'] } } as unknown as Stage;
   await expect(catchUpBySnapshot(stage, {} as Member)).rejects.toThrow('needs a majority');
