@@ -136,7 +136,8 @@ const checkStages = (
 
 /** What shows only when a stage runs, as the end of its title. */
 async function checkedLater(stage: Stage): Promise<string> {
-  const { drill, fault } = stage;
+  const { drill, fault, exercise } = stage;
+  if (exercise !== undefined) return ' (its images are built when it runs: try it once before)';
   if (isOwnDrill(stage)) return ' (its targets and the quorum are checked when it runs)';
   const { external = [], isControl } = drill === undefined ? {} : await settleDrill(stage);
   const names = fault === undefined ? external.map(({ kind }) => kind.name) : [fault];

@@ -135,6 +135,11 @@ test('the targets of a scenario are not checked, and the plan says so', async ()
   expect(point?.what).toContain('its targets and the quorum are checked when it runs');
 });
 
+test('the images of an exercise are not checked, and the plan says so', async () => {
+  const [point] = await checkOwnCluster(planOf({ exercise: 'deleted-objects' }), 3);
+  expect(point?.what).toContain('its images are built when it runs');
+});
+
 test.for([
   ['kill', true],
   ['move', false],

@@ -18,7 +18,7 @@ export async function ensureApiServer(context: ImageContext): Promise<string> {
   return findOrBuild(context, { key, title }, async () => {
     if (!hasProgram('go'))
       throw new DrillError(
-        '`--kubernetes` needs an API server, which drill builds with Go. Install Go (https://go.dev/dl), or leave out `--kubernetes`.',
+        '`--kubernetes` and the exercises with Kubernetes need an API server, which drill builds with Go. Install Go (https://go.dev/dl).',
       );
     const { architecture } = engine;
     return withGoPrograms({ modules, version, architecture }, async (files) =>
