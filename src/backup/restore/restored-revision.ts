@@ -4,9 +4,10 @@ import { openSnapshotFile } from '../snapshot/snapshot-file.ts';
 
 /** The revision that a restored cluster starts at. A bump is added to that of the newest record. */
 export function restoredRevision(
-  { path, revision, compactRevision }: SnapshotSummary,
+  { path, revision, compactRevision, revisions: records }: SnapshotSummary,
   bump = 0,
 ): number {
+  if (records === 0) return Math.max(revision, bump);
   // Otherwise, a compaction is newer than the newest record.
   if (bump === 0 || revision > compactRevision) return revision + bump;
   using file = openSnapshotFile(path);
