@@ -23,10 +23,40 @@ export function extensionOf({ raw }: X509Certificate, identifier: string): Buffe
     )[0];
 }
 
+/** The two names as they are encoded, which is how Go compares them. OpenSSL ignores case and the type of a string. */
+export function encodedNames({ raw }: X509Certificate): { issuer: string; subject: string } {
+  const fields = partsOf(partsOf(partsOf(raw)[0])[0]).filter(({ tag }) => tag === sequence);
+  const [, issuer = '', , subject = ''] = fields.map((field) => field.toString('hex'));
+  return { issuer, subject };
+}
+
+const sequence = 0x30;
+
 function hasRepeatedPolicy(certificate: X509Certificate): boolean {
   const list = extensionOf(certificate, '551d20');
   const policies = partsOf(list).map((policy) => partsOf(policy)[0]?.toString('hex'));
   return new Set(policies).size < policies.length;
+}
+
+/** RSA and ECDSA with SHA-1, SHA-256, SHA-384 or SHA-512, and Ed25519. */
+const knownSignatures =
+  /^(?:2a864886f70d0101(?:05|0b|0c|0d)|2b0e03021d|2a8648ce3d04(?:01|030[234])|2b6570)$/;
+const pss = '2a864886f70d01010a';
+/** The hash, the same one for the mask, and a salt of its length. */
+const knownPss = [1, 2, 3].map((nth) => {
+  const hash = `060960864801650304020${nth}(?:0500)?`;
+  return new RegExp(
+    `^a0..30..${hash}a1..30..06092a864886f70d01010830..${hash}a2030201${nth + 1}0$`,
+  );
+});
+
+/** Whether Go cannot verify its signature. OpenSSL knows more kinds. */
+export function hasUnknownSignature({ raw }: X509Certificate): boolean {
+  const [, algorithm] = partsOf(partsOf(raw)[0]);
+  const [kind = '', parameters = ''] = partsOf(algorithm).map((part) => part.toString('hex'));
+  return kind === pss
+    ? !knownPss.some((each) => each.test(parameters))
+    : !knownSignatures.test(kind);
 }
 
 type Element = Buffer & { readonly tag: number };

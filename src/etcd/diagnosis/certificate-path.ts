@@ -1,4 +1,5 @@
 import type { X509Certificate } from 'node:crypto';
+import { encodedNames, hasUnknownSignature, isRoot } from './certificate-fields.ts';
 import { forbids } from './name-constraints.ts';
 
 type Certificates = readonly X509Certificate[];
@@ -26,7 +27,9 @@ export function certificatePath(sent: Certificates, trusted: Certificates): Cert
   };
   const all = extend(sent.slice(0, 1)).map((path) => {
     const verified = path.slice(0, path.findIndex(isTrusted) + 1 || undefined);
-    return { path, verified, isSigned: path.some(isTrusted), flaw: flawOf(verified) };
+    const signed = verified.filter((each) => !isTrusted(each) && !isRoot(each));
+    const flaw = signed.some(hasUnknownSignature) ? unknownSignature : flawOf(verified);
+    return { path, verified, isSigned: path.some(isTrusted), flaw };
   });
   const bestAt = (atMs: number) =>
     all.reduce((best, each) => (compare(each, best, atMs) > 0 ? each : best));
@@ -39,8 +42,14 @@ export function certificatePath(sent: Certificates, trusted: Certificates): Cert
 const signs = ({ subject, publicKey }: X509Certificate, signed: X509Certificate): boolean =>
   subject === signed.issuer && signed.verify(publicKey);
 
+const unknownSignature =
+  'relies on a kind of signature that Go does not know, such as SHA-224, SHA-3, or RSA-PSS with a salt of another length than its hash';
+
 function flawOf(path: Certificates): string | undefined {
   const signers = path.slice(1);
+  const names = path.map(encodedNames);
+  if (names.slice(1).some(({ subject }, below) => subject !== names[below]?.issuer))
+    return 'has an authority whose name is encoded differently in its own certificate, as after a renewal with another tool';
   if (signers.some((each) => !each.ca && !(each === signers.at(-1) && isVersion1(each))))
     return 'is signed by a certificate without `CA:TRUE` or `keyCertSign`';
   if (path.some((each, at) => path.slice(0, at).some((below) => forbids(each, below))))

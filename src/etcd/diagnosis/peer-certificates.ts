@@ -10,7 +10,7 @@ export type Certificate = NonNullable<ClusterState['certificates']>[number];
 export function refusedPeers(state: ClusterState): Problem[] {
   const peers = peersIn(state);
   const authorities = (state.certificates ?? []).filter(
-    ({ isOfPeers, isCopy }) => isOfPeers && !isCopy && peers.length > 0,
+    (each) => each.isOfPeers && !each.isCopy && !isOutlived(each, state) && peers.length > 0,
   );
   // Nobody can dial such a member, but it works over the connections that it opens.
   const [misnamed, ...more] = peers.filter(({ own }) => own.onlyFor !== undefined);
@@ -30,6 +30,17 @@ export function refusedPeers(state: ClusterState): Problem[] {
 
 export const hasExpired = (own: Certificate, { takenAt = '' }: ClusterState): boolean =>
   !own.isAutomatic && Date.parse(own.endsAt ?? '') <= Date.parse(takenAt);
+
+export const isEarly = ({ beginsAt = '' }: Certificate, { takenAt = '' }: ClusterState): boolean =>
+  Date.parse(beginsAt) > Date.parse(takenAt) + clocksDifferMs;
+
+/** Whether all members have connected since this authority ended. Then they trust another one, such as the original of a cross-signed root. */
+export function isOutlived({ isOfPeers, endsAt = '' }: Certificate, state: ClusterState): boolean {
+  const started = peersIn(state).filter(
+    ({ startedAtMs = 0, isRenewed }) => startedAtMs > Date.parse(endsAt) && !isRenewed,
+  );
+  return isOfPeers === true && started.length === state.members.length;
+}
 
 const expired = ({ whose }: Certificate): Problem => ({
   severity: 'failure',
@@ -84,10 +95,11 @@ export function doubtAbout({ name, own, isRenewed, has, settings }: Peer, peers:
     };
   const working = peers.filter((each) => !each.isRenewed && each.own !== own);
   const refusesSha1 = ({ version }: Peer) => supports(version, 'refusal of SHA-1 signatures');
-  if (own.hasSha1 && peers.some(refusesSha1) && !working.some((each) => each.own.hasSha1))
+  const isShared = working.some((each) => each.own.hasSha1);
+  if (own.hasSha1 && peers.some(refusesSha1) && (!isShared || peers.every(neverAcceptsSha1)))
     return {
       flaw: 'relies on a SHA-1 signature',
-      isSure: true,
+      isSure: !isShared,
       remedy: 'Issue one with SHA-256 before any member restarts',
     };
   // Members may trust an intermediate authority that `--cacert` lacks.
@@ -118,6 +130,10 @@ export function doubtAbout({ name, own, isRenewed, has, settings }: Peer, peers:
     : undefined;
 }
 
+/** Before, `GODEBUG=x509sha1=1` allowed it. The same release of Go began to refuse both. */
+export const neverAcceptsSha1 = ({ version }: MemberState): boolean =>
+  version !== '' && supports(version, 'refusal of repeated policies');
+
 function refusesName(peer: Peer, { commonName }: Certificate): boolean {
   const allowed = settingOf(peer, 'peer-cert-allowed-cn');
   if (!allowed || commonName === undefined) return false;
@@ -141,7 +157,7 @@ export function wronglyRenewed(state: ClusterState): Problem[] {
         `Issue a peer certificate for the address of ${name} before any member restarts`,
       );
     if (own.isForClientsOnly) return refused('is for clients only', forBoth);
-    if (Date.parse(own.beginsAt ?? '') > Date.parse(state.takenAt ?? '') + clocksDifferMs)
+    if (isEarly(own, state))
       return refused(`is valid only from ${own.beginsAt}`, 'Restart no member before then');
     const doubt = isRenewed && doubtAbout(peer, peers);
     return doubt

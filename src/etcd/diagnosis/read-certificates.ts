@@ -1,12 +1,12 @@
-import { X509Certificate } from 'node:crypto';
-import { connect, type DetailedPeerCertificate, type TLSSocket } from 'node:tls';
+import type { X509Certificate } from 'node:crypto';
 import type { MemberInfo } from '../admin-answers.ts';
 import type { EtcdTarget } from '../client.ts';
 import { certificatesIn, isForServersOnly } from '../explain-silence.ts';
-import { tlsTo } from '../connection.ts';
 import { endpointOf, isOwnAddress, isWildcard } from '../endpoint.ts';
 import {
   commonNameOf,
+  encodedNames,
+  hasUnknownSignature,
   isAutomatic,
   isFor,
   isForClientsOnly,
@@ -17,9 +17,9 @@ import {
 } from './certificate-fields.ts';
 import { certificatePath } from './certificate-path.ts';
 import { readAuthorities } from './read-authorities.ts';
+import { answersWithinMs, shownBy, unreached } from './shown-chain.ts';
 import type { ClusterState } from './state.ts';
 
-const answersWithinMs = 3000;
 /** Bundles keep authorities that expired long ago. Whoever depended on one has noticed by then. */
 const forgottenAfterMs = 14 * 86_400_000;
 
@@ -80,14 +80,16 @@ export async function readCertificates(
   const used = trusted.filter((each) =>
     paths.some(({ path }) => path.some(({ raw }) => raw.equals(each.raw))),
   );
-  const isRenewed = ({ subject, publicKey, validToDate, ca }: X509Certificate): boolean =>
+  const isFirstTrusted = ({ raw }: X509Certificate): boolean =>
+    paths.some(({ path }) => path.find(isTrusted)?.raw.equals(raw));
+  const isRenewed = (old: X509Certificate): boolean =>
     trusted.some(
       (each) =>
-        each.subject === subject &&
-        each.publicKey.equals(publicKey) &&
-        (each.ca || !ca) &&
-        each.validToDate > validToDate &&
-        each.validFromDate.getTime() <= Math.max(Date.now(), validToDate.getTime()),
+        encodedNames(each).subject === encodedNames(old).subject &&
+        each.publicKey.equals(old.publicKey) &&
+        (each.ca || !old.ca) &&
+        each.validToDate > old.validToDate &&
+        each.validFromDate.getTime() <= Math.max(Date.now(), old.validToDate.getTime()),
     );
   const isUnseen = used.length === 0 && shown.every(([, chain]) => chain.length === 0);
   const authorities = (isUnseen ? trusted.filter((each) => !isRenewed(each)) : used).map(
@@ -162,18 +164,20 @@ export async function readCertificates(
           !isTrusted(certificate) && { isCopy: true }),
         ...(!found &&
           ofPeers.some(({ raw }) => raw.equals(certificate.raw)) && { isOfPeers: true }),
-        ...(isTrusted(certificate) && { beginsAt: certificate.validFromDate.toISOString() }),
+        ...(used.includes(certificate) && !isFirstTrusted(certificate) && { isAboveTrusted: true }),
+        ...((peer || isTrusted(certificate) || (found && beginsAtMs > Date.now())) && {
+          beginsAt: new Date(beginsAtMs).toISOString(),
+        }),
         ...(peer && trusted.length > 0 && { isSigned }),
         ...((whose === clientCertificate || hidesRoot(whose)) && !isSigned && { isSigned: false }),
-        ...(flaw && (peer ?? isSigned) && { chainFlaw: flaw }),
+        ...(flaw && (peer || isSigned || hasUnknownSignature(certificate)) && { chainFlaw: flaw }),
         ...(peer && {
           commonName: commonNameOf(certificate),
-          beginsAt: new Date(beginsAtMs).toISOString(),
           issuers: answers.get(whose)?.chain.map(issuerOf),
         }),
         ...(peer && rotating && { isInRotation: rotating.includes(whose) }),
         ...(peer && namesOfOthers(certificate, peer)),
-        ...((peer || whose === clientCertificate) && verified.some(hasSha1) && { hasSha1: true }),
+        ...(verified.some(hasSha1) && { hasSha1: true }),
         ...(peer && verified.some(isForServersOnly) && { isForServersOnly: true }),
         ...(whose !== clientCertificate &&
           verified.some(isForClientsOnly) && { isForClientsOnly: true }),
@@ -240,52 +244,3 @@ function namesOfOthers(
 
 const isMalformed = (each: X509Certificate): boolean =>
   Object.keys(malformationsOf(each)).length > 0;
-
-interface Shown {
-  /** Its own certificate first; empty if the port cannot be reached. */
-  readonly chain: readonly X509Certificate[];
-  /** Whether etcd answered that it cannot load its certificate. */
-  readonly isUnusable: boolean;
-}
-
-const unreached: Shown = { chain: [], isUnusable: false };
-
-function shownBy({ address, tls = {} }: Pick<EtcdTarget, 'address' | 'tls'>): Promise<Shown> {
-  const { hostname, port } = new URL(`https://${address}`);
-  return new Promise((resolve) => {
-    const socket = connect({
-      host: hostname.replace(/^\[|\]$/g, ''),
-      port: Number(port || 443),
-      ...tlsTo(address, tls),
-      rejectUnauthorized: false,
-    });
-    const end = (error?: NodeJS.ErrnoException): void => {
-      const isUnusable = error?.code === 'ERR_SSL_TLSV1_ALERT_INTERNAL_ERROR';
-      resolve({ chain: chainOf(socket), isUnusable });
-      socket.destroy();
-    };
-    socket.setTimeout(answersWithinMs, end);
-    socket.once('secureConnect', end);
-    socket.once('error', end);
-  });
-}
-
-function chainOf(socket: TLSSocket): X509Certificate[] {
-  const chain = new Map<string, X509Certificate>();
-  // A root names itself as its issuer.
-  for (
-    let each: DetailedPeerCertificate | undefined = socket.getPeerCertificate(true);
-    each?.raw && !chain.has(each.fingerprint256);
-    each = each.issuerCertificate
-  )
-    chain.set(each.fingerprint256, new X509Certificate(each.raw));
-  const [own, ...issuers] = chain.values();
-  // Node links only the first issuer with a name. This list has all that were sent, such as a renewed one.
-  const renewed: X509Certificate[] = [];
-  for (let each = own && socket.getPeerX509Certificate(); each; each = each.issuerCertificate) {
-    const { fingerprint256, subject } = each;
-    if (!chain.has(fingerprint256) && issuers.some((issuer) => issuer.subject === subject))
-      renewed.push(each);
-  }
-  return own ? [own, ...renewed, ...issuers] : [];
-}

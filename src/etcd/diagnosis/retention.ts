@@ -61,7 +61,7 @@ export function ignoresRetention(member: MemberState): boolean {
 /** Of the periodic mode: hours, or a duration of Go. */
 export function retentionSeconds(retention: string): number {
   if (/^\d+$/.test(retention)) return Number(retention) * hourSeconds;
-  return [...retention.matchAll(/([\d.]+)([a-z]+)/g)].reduce(
+  return [...retention.matchAll(/([\d.]+)([^\d.]+)/g)].reduce(
     (sum, [, count, unit = '']) => sum + Number(count) * (unitSeconds[unit] ?? 0),
     0,
   );
@@ -101,7 +101,15 @@ export const settingOf = (
   commandLine?.findLast((flag) => flag.startsWith(`--${name}=`))?.slice(`--${name}=`.length);
 
 /** Of a duration of Go, such as `1h30m`. */
-const unitSeconds: Readonly<Record<string, number>> = { h: hourSeconds, m: 60, s: 1 };
+const unitSeconds: Readonly<Record<string, number>> = {
+  h: hourSeconds,
+  m: 60,
+  s: 1,
+  ms: 1e-3,
+  us: 1e-6,
+  µs: 1e-6,
+  ns: 1e-9,
+};
 
 /** How long ago it was, and 0 for `compactedAtMs` if there was none since the members started. */
 export function lastCompaction({

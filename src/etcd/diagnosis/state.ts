@@ -216,7 +216,7 @@ export const clusterState = z.object({
       z.object({
         whose: z.string(),
         endsAt: z.string().optional(),
-        /** Of a peer port, with its intermediate authorities, and of an authority. */
+        /** Of a peer port, with its intermediate authorities, and of an authority. Of others, if it is in the future. */
         beginsAt: z.string().optional(),
         /** Of a member, client or intermediate authority, if it is a few days at most. */
         lifetimeMs: z.number().optional(),
@@ -242,7 +242,9 @@ export const clusterState = z.object({
         isInRotation: z.boolean().optional(),
         /** Of a root that comes with a chain, and is not in `--cacert`: members use the one in their own file. */
         isCopy: z.boolean().optional(),
-        /** Of a peer port, and of the client: whether it, or an intermediate authority, is signed with SHA-1. */
+        /** Of an authority: whether it only signed another one in `--cacert`. Go stops at the first that it trusts. */
+        isAboveTrusted: z.boolean().optional(),
+        /** Of a member or the client: whether it, or an intermediate authority, is signed with SHA-1. */
         hasSha1: z.boolean().optional(),
         hasNegativeSerial: z.boolean().optional(),
         /** Whether a key identifier, or the address of its issuer, is marked critical. */

@@ -540,3 +540,22 @@ test('tells whether peers rely on an intermediate authority, or only clients', a
   expect(ofClients).toMatchObject({ whose: 'the certificate of an intermediate authority' });
   expect(ofClients).not.toHaveProperty('isOfPeers');
 });
+
+test('tells whether a root only signed another trusted authority', async () => {
+  const root = await createAuthority('root');
+  const own = await certificateByIntermediate(root, new Date('2099-01-01'));
+  const above = async (ca: Buffer[]) =>
+    (await readWithChain(own, [own.intermediate], ca)).map(({ isAboveTrusted }) => isAboveTrusted);
+  expect(await above([own.intermediate, root.ca])).toEqual([undefined, undefined, true]);
+  expect(await above([root.ca])).toEqual([undefined, undefined, undefined]);
+});
+
+test('tells when a server certificate begins, if it has not yet', async () => {
+  const validity = { notBefore: new Date('2040-01-01'), notAfter: new Date('2041-01-01') };
+  const root = await createAuthority('root');
+  await using server = createServer(await root.issue({ commonName: 'm1', validity }));
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const [found] = await readCertificates([{ member: 'm1', address, tls: { ca: root.ca } }]);
+  expect(found?.beginsAt).toBe('2040-01-01T00:00:00.000Z');
+});

@@ -2,10 +2,15 @@ import { expect, test } from 'vitest';
 import { diagnose } from '../../../src/etcd/diagnosis/diagnose.ts';
 
 /** `NAME:KEY` of each issuer in the chain; `new` if it was renewed, and `signed` if by an authority in `--cacert`. */
-function diagnosed(peers: readonly string[], commandLine: string[] = [], authorityBeginsMs = 0) {
+function diagnosed(
+  peers: readonly string[],
+  commandLine: string[] = [],
+  authorityBeginsMs = 0,
+  version = '3.6.16',
+) {
   const members = peers.map((_, index) => ({
     name: `m${index + 1}`,
-    version: '3.6.16',
+    version,
     isLearner: false,
     wasLearner: false,
     dbSizeBytes: 0,
@@ -48,7 +53,6 @@ function diagnosed(peers: readonly string[], commandLine: string[] = [], authori
 test.each([
   ['the same authority', ['ca:1', 'new ca:1'], []],
   ['a tool that signs with SHA-1', ['ca:1', 'new sha1 ca:1'], ['m2']],
-  ['SHA-1, with which a member started', ['sha1 ca:1', 'new sha1 ca:1'], []],
   ['a chain that Go refuses', ['ca:1', 'new flawed a:2 ca:1'], ['m2']],
   ['such a chain, with which a member started', ['flawed ca:1', 'new flawed ca:1'], []],
   ['another authority', ['ca:1', 'new other:2', 'new other:2'], ['m2', 'm3']],
@@ -65,6 +69,12 @@ test.each([
   ['two authorities, one in `--cacert`', ['new signed ca:1', 'new ca:2'], ['m2']],
 ])('a renewal by %s', (_, peers, refused) => {
   expect(diagnosed(peers).refused).toEqual(refused);
+});
+
+test('a shared SHA-1 signature is doubtful once no setting allows it', () => {
+  const peers = ['sha1 ca:1', 'new sha1 ca:1'];
+  expect(diagnosed(peers, [], 0, '3.5.16').refused).toEqual([]);
+  expect(diagnosed(peers)).toEqual({ refused: ['m2'], unseen: expect.stringContaining('SHA-1') });
 });
 
 test('says what no port shows', () => {

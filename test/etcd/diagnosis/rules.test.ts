@@ -467,7 +467,14 @@ test('so it does if only Go refuses it', () => {
     return diagnose({ ...healthy, certificates }, ['certificates']).findings;
   };
   expect(findingsWith({})).toEqual([]);
-  expect(findingsWith({ chainFlaw: 'has a bad signer' })).toMatchObject([{ severity: 'failure' }]);
+  expect(findingsWith({ beginsAt: takenAt })).toEqual([]);
+  for (const flaw of [
+    { chainFlaw: 'has a bad signer' },
+    { isForClientsOnly: true },
+    { beginsAt: '2098-01-01' },
+  ])
+    expect(findingsWith(flaw)).toMatchObject([{ severity: 'failure' }]);
+  expect(findingsWith({ hasSha1: true })).toMatchObject([{ severity: 'warning' }]);
 });
 
 test('a member that only others can reach is not called broken', () => {
@@ -4532,3 +4539,50 @@ test('warns of keys whose lease the newest backup lacks', () => {
     problems: [{ why: expect.stringContaining('lacks the lease of 1 key') }],
   });
 });
+
+const beforeStart = new Date(Date.parse(startedAt) - 1000).toISOString();
+const ofPeers = { endsAt: beforeStart, isOfPeers: true };
+
+test.for<[string, object, Partial<ClusterState>, object, 'failure' | 'warning', number]>([
+  ['before all members started', ofPeers, {}, {}, 'warning', 0],
+  ['while one member ran', ofPeers, m2({ startedAtMs: 0 }), {}, 'failure', 1],
+  ['before a member became unhealthy', ofPeers, m2({ unhealthy: 'no leader' }), {}, 'failure', 1],
+  ['before it came with a renewal', ofPeers, {}, { beginsAt: takenAt }, 'failure', 1],
+  ['and only clients need it', { endsAt: beforeStart }, {}, {}, 'failure', 0],
+  [
+    'above a trusted one',
+    { ...ofPeers, endsAt: startedAt, isAboveTrusted: true },
+    {},
+    {},
+    'warning',
+    1,
+  ],
+])('an authority ended %s', ([, authority, changed, peer, severity, refusals]) => {
+  const certificates = [
+    ...healthy.members.map(({ name }) => ({
+      whose: `the peer certificate of ${name}`,
+      endsAt: '2099-01-01',
+      isSigned: true,
+      ...peer,
+    })),
+    { whose: 'the certificate of an intermediate authority', ...authority },
+  ];
+  const state = { ...healthy, ...changed, certificates };
+  const { findings, unseen } = diagnose(state, ['certificates']);
+  expect(findings).toMatchObject([{ severity }]);
+  expect(JSON.stringify(unseen).includes('one in a chain has expired')).toBe(
+    severity === 'warning',
+  );
+  expect(refusedPeers(state)).toHaveLength(refusals);
+});
+
+test.each(['1m30s', '90000ms', '90000000us', '90000000µs', '90000000000ns'])(
+  'reads the retention %s',
+  (text) => {
+    const flagged = all({
+      settings: undefined,
+      commandLine: [`--auto-compaction-retention=${text}`],
+    });
+    expect(retentionOf({ ...healthy, ...flagged })).toBeCloseTo(90);
+  },
+);

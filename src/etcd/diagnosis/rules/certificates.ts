@@ -18,6 +18,7 @@ import {
   doubtAbout,
   hasExpired,
   isNew,
+  isOutlived,
   isUndated,
   peersIn,
   unusable,
@@ -59,32 +60,31 @@ export const certificates: Rule = (state) => {
   return judged(
     [
       ...wrong,
-      ...soon.map(
-        ({ whose, endsAt, isAutomatic, isCopy, leftMs, lifetimeMs = Infinity }): Problem => {
-          const days = Math.floor(leftMs / dayMs);
-          const when =
-            leftMs < 0
-              ? 'has expired'
-              : days === 0
-                ? 'expires within a day'
-                : `expires in ${days} ${days === 1 ? 'day' : 'days'}`;
-          const isUsed = whose.startsWith(clientCertificate)
-            ? verifiesClients(state)
-            : certificatesInUse(state).some((each) => each.whose === whose);
-          // Tools renew a certificate before three quarters of its time have passed.
-          const mayBeRenewed = leftMs > lifetimeMs / 4;
-          const unless = isCopy
-            ? ', unless members trust a renewed one: drill saw only a copy in a chain'
-            : mayBeRenewed
-              ? `, unless a tool renews it: it is valid for only ${formatDuration(lifetimeMs)}`
-              : '';
-          return {
-            severity: days < 1 && isUsed && !isAutomatic && !unless ? 'failure' : 'warning',
-            why: `${whose} ${when} (${endsAt.slice(0, 10)})${unless}`,
-            remedy: isAutomatic ? removeFixtures : remedyFor(whose, prefixes, lifetimeMs),
-          };
-        },
-      ),
+      ...soon.map((certificate): Problem => {
+        const { whose, endsAt, isAutomatic, leftMs, lifetimeMs = Infinity } = certificate;
+        const days = Math.floor(leftMs / dayMs);
+        const when =
+          leftMs < 0
+            ? 'has expired'
+            : days === 0
+              ? 'expires within a day'
+              : `expires in ${days} ${days === 1 ? 'day' : 'days'}`;
+        const isUsed = whose.startsWith(clientCertificate)
+          ? verifiesClients(state)
+          : certificatesInUse(state).some((each) => each.whose === whose);
+        // Tools renew a certificate before three quarters of its time have passed.
+        const mayBeRenewed = leftMs > lifetimeMs / 4;
+        const unless =
+          mayBeSpare(certificate, state) ??
+          (mayBeRenewed
+            ? `, unless a tool renews it: it is valid for only ${formatDuration(lifetimeMs)}`
+            : '');
+        return {
+          severity: days < 1 && isUsed && !isAutomatic && !unless ? 'failure' : 'warning',
+          why: `${whose} ${when} (${endsAt.slice(0, 10)})${unless}`,
+          remedy: isAutomatic ? removeFixtures : remedyFor(whose, prefixes, lifetimeMs),
+        };
+      }),
     ],
     `the first certificate that drill saw in use expires on ${left[0]?.endsAt.slice(0, 10)}`,
     uncheckedCertificates(state)
@@ -92,6 +92,16 @@ export const certificates: Rule = (state) => {
       .join('; '),
   );
 };
+
+/** Why members may not need this authority, as the end of a sentence. */
+function mayBeSpare(authority: Certificate, state: ClusterState): string | undefined {
+  if (authority.isCopy)
+    return ', unless members trust a renewed one: drill saw only a copy in a chain';
+  if (isOutlived(authority, state)) return ', but all members have started and connected since';
+  return authority.isAboveTrusted
+    ? ': members and clients in Go need it only if they do not trust the authority that it signed'
+    : undefined;
+}
 
 /**
  * What ports do not show, each with its name for `upgrade check --checked`. Open connections outlive a renewal, so a healthy
@@ -126,8 +136,9 @@ export function uncheckedCertificates(state: ClusterState): { name: string; what
       : [];
   });
   const hasOldCopy = state.certificates?.some(
-    ({ isCopy, endsAt = '' }) =>
-      isCopy && Date.parse(endsAt) < Date.parse(state.takenAt ?? '') + dayMs,
+    (each) =>
+      mayBeSpare(each, state) &&
+      Date.parse(each.endsAt ?? '') < Date.parse(state.takenAt ?? '') + dayMs,
   );
   return Object.entries({
     'certificate-ports':
@@ -139,7 +150,7 @@ export function uncheckedCertificates(state: ClusterState): { name: string; what
       ) && hiddenServerAuthority,
     'expired-authority':
       hasOldCopy &&
-      'whether members trust a renewed authority: its copy in a chain has expired, or does within a day',
+      'whether members trust a renewed authority, or another one: one in a chain has expired, or does within a day',
     'client-authority':
       client?.isSigned === false && verifiesClients(state) && hiddenClientAuthority,
     'renewed-authority':

@@ -1,6 +1,11 @@
 import minorOf from 'semver/functions/minor.js';
 import { listed, nameList } from '../../../lib/listed.ts';
-import { clientCertificate, ofAuthority } from '../../diagnosis/read-certificates.ts';
+import { neverAcceptsSha1, peersIn } from '../../diagnosis/peer-certificates.ts';
+import {
+  clientCertificate,
+  ofAuthority,
+  peerCertificateOf,
+} from '../../diagnosis/read-certificates.ts';
 import { settingOf } from '../../diagnosis/retention.ts';
 import { verifiesClients } from '../../diagnosis/rules/certificates.ts';
 import type { ClusterState } from '../../diagnosis/state.ts';
@@ -19,11 +24,19 @@ export const gaining = ({ members }: ClusterState, to: string, feature: Feature)
 
 /** Distributions build older releases with a newer Go, too, such as Debian's 3.4.23. */
 const sha1: Rule = (state, to) => {
+  // These members show that they stop below the weak signature. `doubtful-certificates` asks whether they started with it.
+  const working = (state.members.every(neverAcceptsSha1) ? peersIn(state) : []).flatMap(
+    ({ own, isRenewed }) => (isRenewed ? [] : own.whose),
+  );
   const weak = (state.certificates ?? [])
     .filter(({ hasSha1 }) => hasSha1)
     .map(({ whose }) => whose)
     .filter((whose) =>
-      whose === clientCertificate ? verifiesClients(state) : state.members.length > 1,
+      whose === clientCertificate
+        ? verifiesClients(state)
+        : whose.startsWith(peerCertificateOf('')) &&
+          state.members.length > 1 &&
+          !working.includes(whose),
     );
   if (weak.length === 0 || minorOf(to) < 4) return [];
   return [

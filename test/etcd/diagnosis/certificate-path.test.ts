@@ -1,0 +1,65 @@
+import { execFileSync } from 'node:child_process';
+import { generateKeyPairSync, X509Certificate } from 'node:crypto';
+import { expect, test } from 'vitest';
+import { certificatePath } from '../../../src/etcd/diagnosis/certificate-path.ts';
+import { temporaryFolder, written } from '../../fixtures/snapshots.ts';
+
+const keys = {
+  rsa: generateKeyPairSync('rsa', { modulusLength: 2048 }),
+  ec: generateKeyPairSync('ec', { namedCurve: 'P-256' }),
+  ed25519: generateKeyPairSync('ed25519'),
+  ed448: generateKeyPairSync('ed448'),
+};
+
+/** Runs `openssl req` with the key of an authority, and another one for a member. */
+function issuer(folder: string, kind: keyof typeof keys) {
+  const own = generateKeyPairSync('ed25519');
+  for (const [name, { privateKey }] of [
+    ['ca', keys[kind]],
+    ['own', own],
+  ] as const)
+    written(folder, privateKey.export({ type: 'pkcs8', format: 'pem' }), `${name}.key`);
+  written(folder, '[req]\ndistinguished_name=d\nstring_mask=default\n[d]\n', 'printable');
+  return (name: 'ca' | 'own', flags = '') => {
+    const role = name === 'ca' ? '-addext basicConstraints=CA:TRUE' : '-CA ca.pem -CAkey ca.key';
+    const words = `req -x509 -key ${name}.key -subj /CN=${name} ${role} ${flags}`.trim().split(' ');
+    const pem = execFileSync('openssl', words, { cwd: folder, stdio: 'pipe' });
+    written(folder, pem, `${name}.pem`);
+    return new X509Certificate(pem);
+  };
+}
+
+const pss = '-sigopt rsa_padding_mode:pss -sigopt rsa_pss_saltlen';
+
+test.each([
+  ['rsa', '-sha256', false],
+  ['rsa', '-sha512', false],
+  ['rsa', '-sha224', true],
+  ['rsa', '-sha3-256', true],
+  ['rsa', `-sha256 ${pss}:32`, false],
+  ['rsa', `-sha384 ${pss}:48`, false],
+  ['rsa', `-sha512 ${pss}:64`, false],
+  ['rsa', `-sha256 ${pss}:max`, true],
+  ['rsa', `-sha256 ${pss}:32 -sigopt rsa_mgf1_md:sha384`, true],
+  ['ec', '-sha384', false],
+  ['ec', '-sha224', true],
+  ['ed25519', '', false],
+  ['ed448', '', true],
+] as const)('Go refuses a signature by %s with %s: %s', (kind, flags, isRefused) => {
+  using folder = temporaryFolder();
+  const issue = issuer(folder.path, kind);
+  const [ca, own] = [issue('ca', flags), issue('own', flags)];
+  expect(certificatePath([own], [ca]).flaw ?? '').toMatch(isRefused ? /signature/ : /^$/);
+  // Nobody verifies the signature of a root, or of a trusted certificate.
+  expect(certificatePath([ca], []).flaw).toBeUndefined();
+  expect(certificatePath([own], [own]).flaw).toBeUndefined();
+});
+
+test('Go refuses a renewed authority whose name has another type of string', () => {
+  using folder = temporaryFolder();
+  const issue = issuer(folder.path, 'ec');
+  const [ca, own] = [issue('ca', '-config printable'), issue('own')];
+  const renewed = issue('ca', '-days 900');
+  expect(certificatePath([own], [renewed]).flaw).toContain('encoded differently');
+  expect(certificatePath([own], [renewed, ca])).toMatchObject({ flaw: undefined, path: [own, ca] });
+});
