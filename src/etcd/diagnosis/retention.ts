@@ -59,13 +59,14 @@ export function ignoresRetention(member: MemberState): boolean {
 }
 
 /** Of the periodic mode: hours, or a duration of Go. */
-export function retentionSeconds(retention: string): number {
-  if (/^\d+$/.test(retention)) return Number(retention) * hourSeconds;
-  return [...retention.matchAll(/([\d.]+)([^\d.]+)/g)].reduce(
+export const retentionSeconds = (retention: string): number =>
+  /^\d+$/.test(retention) ? Number(retention) * hourSeconds : goSeconds(retention);
+
+export const goSeconds = (duration: string): number =>
+  [...duration.matchAll(/([\d.]+)([^\d.]+)/g)].reduce(
     (sum, [, count, unit = '']) => sum + Number(count) * (unitSeconds[unit] ?? 0),
     0,
   );
-}
 
 /** For how long a periodic compaction may keep a revision: etcd compacts once in each retention, but at least every hour. */
 export const withInterval = (seconds: number): number => seconds + Math.min(hourSeconds, seconds);

@@ -3273,6 +3273,7 @@ test.for([
   ['100ms', { sentBytes: 2e9, slowRequests: 0, cores: 0.4 }, 'passed'],
   ['5ms', { sentBytes: 2e9, slowRequests: 749, cores: 0.4 }, 'unseen'],
   ['5000000', { sentBytes: 2e9, slowRequests: 749, cores: 0.4 }, 'unseen'],
+  ['100000us', { sentBytes: 2e9, slowRequests: 749, cores: 0.4 }, 'found'],
   ['100000000', { sentBytes: 2e9, slowRequests: 0, cores: 0.4 }, 'passed'],
 ] as const)('requests count as slow from %s on, and a member has %j', ([limit, activity, is]) => {
   const own = m2({ ...doing(activity), commandLine: [`--warning-apply-duration=${limit}`] });

@@ -1,6 +1,6 @@
 import { bytes } from '../../../report/format.ts';
 import { judgedTogether, unwatched, watchedIn } from '../compare-members.ts';
-import { settingOf } from '../retention.ts';
+import { goSeconds, settingOf } from '../retention.ts';
 import type { Rule } from '../rule.ts';
 import type { Activity, MemberState } from '../state.ts';
 
@@ -64,8 +64,8 @@ function slowFromOf(member: MemberState): 'earlier' | 'usual' | 'later' | 'unrea
     settingOf(member, 'warning-apply-duration') ??
     settingOf(member, 'experimental-warning-apply-duration');
   if (limit === undefined) return member.settings ? 'usual' : 'unread';
-  if (/^(?:0s?|100ms|0\.1s|100000000)$/.test(limit)) return 'usual';
-  return /^(?:\d\d?(?:\.\d+)?ms|\d+[nuµ]s|0\.0\d+s|\d{1,8})$/.test(limit) ? 'earlier' : 'later';
+  const ns = /^\d+$/.test(limit) ? Number(limit) : Math.round(1e9 * goSeconds(limit));
+  return ns === 0 || ns === 1e8 ? 'usual' : ns < 1e8 ? 'earlier' : 'later';
 }
 
 /** etcd counts the bytes of reads, watches and snapshots together. */
