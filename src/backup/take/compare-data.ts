@@ -167,8 +167,9 @@ interface Result {
   readonly reason?: string;
 }
 
-const worse = (one: Result, other: Result): Result =>
-  one.data === 'same' || typeof other.data === 'number' ? other : one;
+/** The hash of a compaction counts only if it differs: a member forgets it when it restarts. */
+const worse = (ofCompaction: Result, next: Result): Result =>
+  typeof ofCompaction.data === 'number' && typeof next.data !== 'number' ? ofCompaction : next;
 
 /** For the revision of a compaction, etcd repeats the hash of that time. That of the next one lacks the values that it replaced. */
 async function revisionsToHash(source: EtcdClient, revision: number): Promise<number[]> {

@@ -43,6 +43,7 @@ async function compared(
     auth?: readonly boolean[];
     /** The revision of a compaction, for which all members repeat the same old hash. */
     compacted?: bigint;
+    /** 0 if the member has forgotten it. */
     oldHashes?: readonly number[];
     backup?: { authEnabled: boolean; users: number; roles: number; keys?: number };
   } = {},
@@ -82,7 +83,9 @@ async function compared(
     };
     const answerTo = (method: string, request: Uint8Array): FakeAnswer => {
       if (method === 'HashKV' && fromBinary(HashKVRequestSchema, request).revision === compacted)
-        return answer(HashKVResponseSchema, { header, hash: oldHashes[index] ?? 1 });
+        return oldHashes[index] === 0
+          ? { code: 11, details: 'etcdserver: mvcc: required revision has been compacted' }
+          : answer(HashKVResponseSchema, { header, hash: oldHashes[index] ?? 1 });
       const at = method === 'Range' ? fromBinary(RangeRequestSchema, request).revision : 0n;
       return at > 0n && at < (compacted ?? 0n)
         ? { code: 11, details: 'etcdserver: mvcc: required revision has been compacted' }
@@ -215,7 +218,8 @@ test('does not trust the hash of a compaction after the next write', async () =>
   await expect(compared([8, 7, 7], [], [], later)).rejects.toThrow('The data of m1 differs');
   const replaced = { ...later, oldHashes: [8, 7, 7] };
   await expect(compared([7, 7, 7], [], [], replaced)).rejects.toThrow('The data of m1 differs');
-  expect((await compared([7, 7, 7], [], [], later)).same).toEqual(['m2', 'm3']);
+  const restarted = { ...later, oldHashes: [1, 1, 0] };
+  expect((await compared([7, 7, 7], [], [], restarted)).same).toEqual(['m2', 'm3']);
 });
 
 test('rejects a backup with more keys than its member counts', async () => {
