@@ -11,8 +11,9 @@ export const requireWatch = (request: WatchRequest): WatchRequest => checked(any
 
 /** Returns a copy: a request is recorded with its answer, and the scenario may change its object before that. */
 function checked<R>(schema: z.ZodType, request: R): R {
-  const [issue] = schema.safeParse(request).error?.issues ?? [];
-  if (issue === undefined) return structuredClone(request);
+  const { data, error } = schema.safeParse(request);
+  const [issue] = error?.issues ?? [];
+  if (issue === undefined) return data as R;
   const wrong = describeIssue(issue, 'request', () => [], request);
   throw new DrillError(`${wrong}. The request was not sent.`);
 }
@@ -25,37 +26,47 @@ export const checkingRequests = (client: RecordedClient): RecordedClient => ({
 
 const lease = z.string();
 const keys = { key: z.string(), end: z.string().optional() };
-const sort = z.object({
+const sort = z.looseObject({
   by: z.enum(['key', 'version', 'create', 'mod', 'value']),
   order: z.enum(['ascend', 'descend']),
 });
 const is = z.enum(['=', '!=', '<', '>']);
 
 const compare = z.discriminatedUnion('target', [
-  z.object({ ...keys, is, target: z.enum(['value', 'lease']), value: z.string() }),
-  z.object({ ...keys, is, target: z.enum(['version', 'create', 'mod']), value: z.int() }),
+  z.looseObject({ ...keys, is, target: z.enum(['value', 'lease']), value: z.string() }),
+  z.looseObject({ ...keys, is, target: z.enum(['version', 'create', 'mod']), value: z.int() }),
 ]);
 
 const branch: z.ZodType = z.lazy(() => z.array(z.discriminatedUnion('kind', operations)));
 
 const operations = [
-  z.object({ kind: z.literal('put'), key: z.string(), value: z.string(), lease: lease.optional() }),
-  z.object({
+  z.looseObject({
+    kind: z.literal('put'),
+    key: z.string(),
+    value: z.string(),
+    lease: lease.optional(),
+  }),
+  z.looseObject({
     kind: z.literal('range'),
     ...keys,
     revision: z.int().optional(),
     limit: z.int().optional(),
     sort: sort.nullish(),
   }),
-  z.object({ kind: z.literal('delete'), ...keys }),
-  z.object({ kind: z.literal('txn'), compare: z.array(compare), success: branch, failure: branch }),
+  z.looseObject({ kind: z.literal('delete'), ...keys }),
+  z.looseObject({
+    kind: z.literal('txn'),
+    compare: z.array(compare),
+    success: branch,
+    failure: branch,
+  }),
 ] as const;
 
 const anyRequest = z.discriminatedUnion('kind', [
   ...operations,
-  z.object({ kind: z.literal('compact'), revision: z.int() }),
-  z.object({ kind: z.literal('lease-grant'), ttlSeconds: z.int(), lease: lease.optional() }),
-  z.object({ kind: z.enum(['lease-revoke', 'lease-keepalive', 'lease-timetolive']), lease }),
+  z.looseObject({ kind: z.literal('compact'), revision: z.int() }),
+  z.looseObject({ kind: z.literal('lease-grant'), ttlSeconds: z.int(), lease: lease.optional() }),
+  z.looseObject({ kind: z.enum(['lease-revoke', 'lease-keepalive', 'lease-timetolive']), lease }),
 ]);
 
-const anyWatch = z.object({ ...keys, startRevision: z.int().optional() });
+const anyWatch = z.looseObject({ ...keys, startRevision: z.int().optional() });

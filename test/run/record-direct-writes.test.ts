@@ -100,7 +100,7 @@ test.each([
 
 test('records a request as it was when the scenario sent it', async () => {
   const { m1, requests } = start(false);
-  const inner = { ...put };
+  const inner = { ...put, prevKv: true, onDone: () => undefined };
   const txn: Request = { kind: 'txn', compare: [], success: [inner], failure: [] };
   const sent = JSON.stringify(txn);
   const answer = m1.client.perform(txn, call);
