@@ -177,7 +177,8 @@ export function readValue(given: string, kind: ValueKind, text: string): string 
       throw wrong(`a whole number from ${kind.min} to ${kind.max}`);
     }
     case 'version':
-      if (/^v?\d+\.\d+\.\d+$/.test(text) && !/(?<!\d)0\d/.test(text)) return text.replace('v', '');
+      if (/^v?\d{1,9}\.\d{1,9}\.\d{1,9}$/.test(text) && !/(?<!\d)0\d/.test(text))
+        return text.replace('v', '');
       throw wrong('a full etcd version, for example 3.6.16');
     case 'flag':
       if (text === 'true' || text === 'false') return text === 'true';

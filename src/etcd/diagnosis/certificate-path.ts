@@ -40,7 +40,10 @@ export function certificatePath(sent: Certificates, trusted: Certificates): Cert
 
 /** Tools give all their authorities the same name. */
 const signs = ({ subject, publicKey }: X509Certificate, signed: X509Certificate): boolean =>
-  subject === signed.issuer && signed.verify(publicKey);
+  folded(subject) === folded(signed.issuer) && signed.verify(publicKey);
+
+/** As OpenSSL compares names. `flawOf` tells if Go sees a difference. */
+const folded = (name: string | undefined = ''): string => name.toLowerCase().replace(/\\?\s+/g, '');
 
 const unknownSignature =
   'relies on a kind of signature that Go does not know, such as SHA-224, SHA-3, or RSA-PSS with a salt of another length than its hash';

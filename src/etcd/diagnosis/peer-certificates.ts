@@ -10,7 +10,7 @@ export type Certificate = NonNullable<ClusterState['certificates']>[number];
 export function refusedPeers(state: ClusterState): Problem[] {
   const peers = peersIn(state);
   const authorities = (state.certificates ?? []).filter(
-    (each) => each.isOfPeers && !each.isCopy && !isOutlived(each, state) && peers.length > 0,
+    ({ isOfPeers, isCopy }) => isOfPeers && !isCopy && peers.length > 0,
   );
   // Nobody can dial such a member, but it works over the connections that it opens.
   const [misnamed, ...more] = peers.filter(({ own }) => own.onlyFor !== undefined);
@@ -33,14 +33,6 @@ export const hasExpired = (own: Certificate, { takenAt = '' }: ClusterState): bo
 
 export const isEarly = ({ beginsAt = '' }: Certificate, { takenAt = '' }: ClusterState): boolean =>
   Date.parse(beginsAt) > Date.parse(takenAt) + clocksDifferMs;
-
-/** Whether all members have connected since this authority ended. Then they trust another one, such as the original of a cross-signed root. */
-export function isOutlived({ isOfPeers, endsAt = '' }: Certificate, state: ClusterState): boolean {
-  const started = peersIn(state).filter(
-    ({ startedAtMs = 0, isRenewed }) => startedAtMs > Date.parse(endsAt) && !isRenewed,
-  );
-  return isOfPeers === true && started.length === state.members.length;
-}
 
 const expired = ({ whose }: Certificate): Problem => ({
   severity: 'failure',
@@ -95,13 +87,10 @@ export function doubtAbout({ name, own, isRenewed, has, settings }: Peer, peers:
     };
   const working = peers.filter((each) => !each.isRenewed && each.own !== own);
   const refusesSha1 = ({ version }: Peer) => supports(version, 'refusal of SHA-1 signatures');
-  const isShared = working.some((each) => each.own.hasSha1);
-  if (own.hasSha1 && peers.some(refusesSha1) && (!isShared || peers.every(neverAcceptsSha1)))
-    return {
-      flaw: 'relies on a SHA-1 signature',
-      isSure: !isShared,
-      remedy: 'Issue one with SHA-256 before any member restarts',
-    };
+  if (own.hasSha1 && peers.some(refusesSha1) && !working.some((each) => each.own.hasSha1))
+    return { ...ofSha1, isSure: true };
+  // Others may have started with it, because members trust an authority below that signature.
+  const otherwise = own.hasSha1 && peers.every(neverAcceptsSha1) ? ofSha1 : undefined;
   // Members may trust an intermediate authority that `--cacert` lacks.
   if (own.chainFlaw && !working.some((each) => each.own.chainFlaw === own.chainFlaw))
     return {
@@ -115,7 +104,7 @@ export function doubtAbout({ name, own, isRenewed, has, settings }: Peer, peers:
       isSure: true,
       remedy: 'Issue one with an allowed name before any member restarts',
     };
-  if (own.isInRotation) return undefined;
+  if (own.isInRotation) return otherwise;
   // `--cacert` has both authorities during a rotation.
   const isOther = ({ own: theirs }: Peer): boolean =>
     theirs.isSigned && own.isSigned !== undefined ? !own.isSigned : leadsTo(own, theirs) === false;
@@ -127,8 +116,14 @@ export function doubtAbout({ name, own, isRenewed, has, settings }: Peer, peers:
         isSure: own.isInRotation === false,
         remedy: `Issue one from their authority, with its whole chain, before any member restarts. If they have trusted both since their start, ${tryIt}`,
       }
-    : undefined;
+    : otherwise;
 }
+
+const ofSha1 = {
+  flaw: 'relies on a SHA-1 signature',
+  isSure: false,
+  remedy: 'Issue one with SHA-256 before any member restarts',
+};
 
 /** Before, `GODEBUG=x509sha1=1` allowed it. The same release of Go began to refuse both. */
 export const neverAcceptsSha1 = ({ version }: MemberState): boolean =>

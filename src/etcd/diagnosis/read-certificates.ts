@@ -80,8 +80,6 @@ export async function readCertificates(
   const used = trusted.filter((each) =>
     paths.some(({ path }) => path.some(({ raw }) => raw.equals(each.raw))),
   );
-  const isFirstTrusted = ({ raw }: X509Certificate): boolean =>
-    paths.some(({ path }) => path.find(isTrusted)?.raw.equals(raw));
   const isRenewed = (old: X509Certificate): boolean =>
     trusted.some(
       (each) =>
@@ -164,7 +162,6 @@ export async function readCertificates(
           !isTrusted(certificate) && { isCopy: true }),
         ...(!found &&
           ofPeers.some(({ raw }) => raw.equals(certificate.raw)) && { isOfPeers: true }),
-        ...(used.includes(certificate) && !isFirstTrusted(certificate) && { isAboveTrusted: true }),
         ...((peer || isTrusted(certificate) || (found && beginsAtMs > Date.now())) && {
           beginsAt: new Date(beginsAtMs).toISOString(),
         }),

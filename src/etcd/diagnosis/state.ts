@@ -242,8 +242,6 @@ export const clusterState = z.object({
         isInRotation: z.boolean().optional(),
         /** Of a root that comes with a chain, and is not in `--cacert`: members use the one in their own file. */
         isCopy: z.boolean().optional(),
-        /** Of an authority: whether it only signed another one in `--cacert`. Go stops at the first that it trusts. */
-        isAboveTrusted: z.boolean().optional(),
         /** Of a member or the client: whether it, or an intermediate authority, is signed with SHA-1. */
         hasSha1: z.boolean().optional(),
         hasNegativeSerial: z.boolean().optional(),

@@ -1,7 +1,13 @@
 import { execFileSync } from 'node:child_process';
 import { generateKeyPairSync, X509Certificate } from 'node:crypto';
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+import type { AddressInfo } from 'node:net';
+import { join } from 'node:path';
+import { createServer } from 'node:tls';
 import { expect, test } from 'vitest';
 import { certificatePath } from '../../../src/etcd/diagnosis/certificate-path.ts';
+import { readCertificates } from '../../../src/etcd/diagnosis/read-certificates.ts';
 import { temporaryFolder, written } from '../../fixtures/snapshots.ts';
 
 const keys = {
@@ -55,11 +61,29 @@ test.each([
   expect(certificatePath([own], [own]).flaw).toBeUndefined();
 });
 
-test('Go refuses a renewed authority whose name has another type of string', () => {
+test.each(['-config printable', '-subj /CN=CA'])(
+  'Go refuses the renewal of an authority that was made with %s',
+  (flags) => {
+    using folder = temporaryFolder();
+    const issue = issuer(folder.path, 'ec');
+    const [ca, own] = [issue('ca', flags), issue('own')];
+    const renewed = issue('ca', '-days 900');
+    expect(certificatePath([own], [renewed]).flaw).toContain('encoded differently');
+    expect(certificatePath([own], [renewed, ca])).toMatchObject({
+      flaw: undefined,
+      path: [own, ca],
+    });
+  },
+);
+
+test('a signature that Go does not know is a flaw, whichever authority clients trust', async () => {
   using folder = temporaryFolder();
   const issue = issuer(folder.path, 'ec');
-  const [ca, own] = [issue('ca', '-config printable'), issue('own')];
-  const renewed = issue('ca', '-days 900');
-  expect(certificatePath([own], [renewed]).flaw).toContain('encoded differently');
-  expect(certificatePath([own], [renewed, ca])).toMatchObject({ flaw: undefined, path: [own, ca] });
+  issue('ca');
+  const cert = issue('own', '-sha224').toString();
+  await using server = createServer({ cert, key: readFileSync(join(folder.path, 'own.key')) });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const [found] = await readCertificates([{ member: 'm1', address, tls: {} }]);
+  expect(found?.chainFlaw).toContain('signature');
 });

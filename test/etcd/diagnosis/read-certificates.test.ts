@@ -241,6 +241,8 @@ test.each([
   const peer = { id: '1', name: 'm1', peerUrls, clientUrls: [], isLearner: false };
   const [found] = await readCertificates([], [peer]);
   expect(found?.hasSha1).toBe(hasSha1);
+  const address = new URL(peerUrls[0]!).host;
+  expect((await readCertificates([{ member: 'm1', address, tls: {} }]))[0]?.hasSha1).toBe(hasSha1);
   const [, client] = await readCertificates([{ member: 'm1', address: '127.0.0.1:1', tls: own }]);
   expect([client?.whose, client?.hasSha1]).toEqual(['the client certificate', hasSha1]);
 });
@@ -539,15 +541,6 @@ test('tells whether peers rely on an intermediate authority, or only clients', a
   const [, ofClients] = await readCertificates([{ member: 'm1', address, tls: { ca: root.ca } }]);
   expect(ofClients).toMatchObject({ whose: 'the certificate of an intermediate authority' });
   expect(ofClients).not.toHaveProperty('isOfPeers');
-});
-
-test('tells whether a root only signed another trusted authority', async () => {
-  const root = await createAuthority('root');
-  const own = await certificateByIntermediate(root, new Date('2099-01-01'));
-  const above = async (ca: Buffer[]) =>
-    (await readWithChain(own, [own.intermediate], ca)).map(({ isAboveTrusted }) => isAboveTrusted);
-  expect(await above([own.intermediate, root.ca])).toEqual([undefined, undefined, true]);
-  expect(await above([root.ca])).toEqual([undefined, undefined, undefined]);
 });
 
 test('tells when a server certificate begins, if it has not yet', async () => {

@@ -4544,26 +4544,27 @@ test('warns of keys whose lease the newest backup lacks', () => {
 const beforeStart = new Date(Date.parse(startedAt) - 1000).toISOString();
 const ofPeers = { endsAt: beforeStart, isOfPeers: true };
 
-test.for<[string, object, Partial<ClusterState>, object, 'failure' | 'warning', number]>([
-  ['before all members started', ofPeers, {}, {}, 'warning', 0],
-  ['while one member ran', ofPeers, m2({ startedAtMs: 0 }), {}, 'failure', 1],
-  ['before a member became unhealthy', ofPeers, m2({ unhealthy: 'no leader' }), {}, 'failure', 1],
-  ['before it came with a renewal', ofPeers, {}, { beginsAt: takenAt }, 'failure', 1],
-  ['and only clients need it', { endsAt: beforeStart }, {}, {}, 'failure', 0],
+const signed = { isSigned: true };
+
+test.for<[string, object, Partial<ClusterState>, object, 'failure' | 'warning']>([
+  ['before all members started', ofPeers, {}, {}, 'warning'],
+  ['on the way to `--cacert`', ofPeers, {}, signed, 'failure'],
   [
-    'above a trusted one',
-    { ...ofPeers, endsAt: startedAt, isAboveTrusted: true },
+    'in `--cacert`',
+    { ...ofPeers, whose: 'the certificate of the authority' },
     {},
-    {},
+    signed,
     'warning',
-    1,
   ],
-])('an authority ended %s', ([, authority, changed, peer, severity, refusals]) => {
+  ['while one member ran', ofPeers, m2({ startedAtMs: 0 }), {}, 'failure'],
+  ['before a member became unhealthy', ofPeers, m2({ unhealthy: 'no leader' }), {}, 'failure'],
+  ['before it came with a renewal', ofPeers, {}, { beginsAt: takenAt }, 'failure'],
+  ['and only clients need it', { endsAt: beforeStart }, {}, {}, 'failure'],
+])('an authority ended %s', ([, authority, changed, peer, severity]) => {
   const certificates = [
     ...healthy.members.map(({ name }) => ({
       whose: `the peer certificate of ${name}`,
       endsAt: '2099-01-01',
-      isSigned: true,
       ...peer,
     })),
     { whose: 'the certificate of an intermediate authority', ...authority },
@@ -4574,7 +4575,7 @@ test.for<[string, object, Partial<ClusterState>, object, 'failure' | 'warning', 
   expect(JSON.stringify(unseen).includes('one in a chain has expired')).toBe(
     severity === 'warning',
   );
-  expect(refusedPeers(state)).toHaveLength(refusals);
+  expect(refusedPeers(state)).toHaveLength('isOfPeers' in authority ? 1 : 0);
 });
 
 test.each(['1m30s', '90000ms', '90000000us', '90000000µs', '90000000000ns'])(

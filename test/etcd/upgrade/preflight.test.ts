@@ -733,11 +733,16 @@ test.each([
   ['3.5.23', 'the peer certificate of m1', 0, false],
   ['3.5.23', 'the peer certificate of m1', 9000, true],
   ['3.5.22', 'the certificate of m1', 0, false],
-])('on %s, SHA-1 in %s from %d ms on blocks: %s', (version, whose, beginsMs, blocks) => {
-  const certificates = [{ whose, hasSha1: true, beginsAt: new Date(beginsMs).toISOString() }];
-  const found = preflight({ ...of35(version, { startedAtMs: 1000 }), certificates }, '3.5.36');
-  expect(found.some(({ rule }) => rule === 'sha1-certificates')).toBe(blocks);
-});
+])(
+  'with a member on %s, SHA-1 in %s from %d ms on blocks: %s',
+  (version, whose, beginsMs, blocks) => {
+    const certificates = [{ whose, hasSha1: true, beginsAt: new Date(beginsMs).toISOString() }];
+    const state = of35('3.5.23', { startedAtMs: 1000 });
+    const members = state.members.with(2, { ...state.members[2]!, version });
+    const found = preflight({ ...state, members, certificates }, '3.5.36');
+    expect(found.some(({ rule }) => rule === 'sha1-certificates')).toBe(blocks);
+  },
+);
 
 test.each([
   ['the client certificate', { hasSha1: true }, true, ['sha1-certificates']],

@@ -18,7 +18,6 @@ import {
   doubtAbout,
   hasExpired,
   isNew,
-  isOutlived,
   isUndated,
   peersIn,
   unusable,
@@ -97,9 +96,15 @@ export const certificates: Rule = (state) => {
 function mayBeSpare(authority: Certificate, state: ClusterState): string | undefined {
   if (authority.isCopy)
     return ', unless members trust a renewed one: drill saw only a copy in a chain';
-  if (isOutlived(authority, state)) return ', but all members have started and connected since';
-  return authority.isAboveTrusted
-    ? ': members and clients in Go need it only if they do not trust the authority that it signed'
+  // An intermediate authority on the only way to `--cacert` is needed. Its chain was installed after the start.
+  const outliving = peersIn(state).filter(
+    ({ own, startedAtMs = 0, isRenewed }) =>
+      startedAtMs > Date.parse(authority.endsAt ?? '') &&
+      !isRenewed &&
+      (!own.isSigned || isAuthority(authority)),
+  );
+  return authority.isOfPeers && outliving.length === state.members.length
+    ? '. Members refuse it, unless they trust another one: all have started since, perhaps with another chain'
     : undefined;
 }
 
