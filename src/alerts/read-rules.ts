@@ -1,8 +1,9 @@
+import { readFileSync } from 'node:fs';
 import { parseAllDocuments } from 'yaml';
 import { z } from 'zod';
 import { durationMs } from '../lib/duration.ts';
 import { DrillError, explained, messageOf } from '../lib/errors.ts';
-import { readText } from '../lib/read-text.ts';
+import { textOf } from '../lib/read-text.ts';
 import { syntaxError } from './promql.ts';
 import { expanded } from './recording-rule.ts';
 import { unmatchedLabels } from './setups.ts';
@@ -40,6 +41,8 @@ export interface RuleFile {
   /** The groups, unchanged, as a rule file of Prometheus. */
   readonly groups: readonly object[];
   readonly alerts: readonly FileRule[];
+  /** The file, if Prometheus gets it as it is, and not from another tool. */
+  readonly original?: Buffer;
 }
 
 /** Prometheus takes numbers as text, but refuses lists and maps, such as `{{ $value }}` without quotes. */
@@ -86,7 +89,12 @@ const maxAliasCount = 10_000;
 
 /** Reads a file with alert rules; mistakes name the rule. */
 export function readRules(path: string): RuleFile {
-  const all = withOwnNames(readDocuments(path).map((each) => groupsIn(each, path)));
+  const original = explained(
+    () => readFileSync(path),
+    (reason) => `Cannot read ${path}: ${reason}.`,
+  );
+  const documents = readDocuments(textOf(original), path);
+  const all = withOwnNames(documents.map((each) => groupsIn(each, path)));
   const prompt = all.filter(({ query_offset: offset = '' }) => !/[1-9]/.test(offset));
   const [recorded, recordedPromptly] = [recordedIn(all), recordedIn(prompt)];
   const slow = all.flatMap(({ name, interval }) =>
@@ -140,6 +148,7 @@ export function readRules(path: string): RuleFile {
   return {
     path,
     groups: all,
+    ...(documents.flatMap(Object.keys).join() === 'groups' && { original }),
     alerts: alerts.map((alert) => ({
       ...alert,
       unfit: alert.isDelayed ? delayed : whyUnfit(alert.expr, inFile),
@@ -158,11 +167,7 @@ const recordedIn = (some: Groups) =>
   );
 
 /** The documents with rules: a rule file, or each `PrometheusRule` among the objects of Kubernetes. */
-function readDocuments(path: string): Content[] {
-  const source = explained(
-    () => readText(path),
-    (reason) => `Cannot read ${path}: ${reason}.`,
-  );
+function readDocuments(source: string, path: string): Content[] {
   const documents = parseAllDocuments(source, { merge: true, logLevel: 'error' });
   const contents = documents.flatMap((document): Content[] => {
     const kind = document.get('kind');

@@ -6,6 +6,9 @@ import { join } from 'node:path';
 import { DrillError, exitCode, messageOf } from '../lib/errors.ts';
 import { eventually } from '../lib/wait.ts';
 
+/** Groups of rules, or a file with them. */
+export type Groups = readonly object[] | Buffer;
+
 export interface RunningPrometheus extends AsyncDisposable {
   readonly url: string;
   /** Replaces its configuration and its groups of rules. Alerts keep their state. */
@@ -51,7 +54,7 @@ async function startPrometheus(
   program: string,
   folder: string,
   config: object,
-  groups: readonly object[],
+  groups: Groups,
   signal: AbortSignal,
 ): Promise<RunningPrometheus> {
   mkdirSync(folder, { mode: 0o700 });
@@ -112,9 +115,9 @@ async function startPrometheus(
 }
 
 /** JSON is YAML. */
-function writeSettings(folder: string, config: object, groups: readonly object[]): void {
+function writeSettings(folder: string, config: object, groups: Groups): void {
   const rules = join(folder, 'rules.yml');
-  writeFileSync(rules, JSON.stringify({ groups }));
+  writeFileSync(rules, Buffer.isBuffer(groups) ? groups : JSON.stringify({ groups }));
   writeFileSync(join(folder, 'prometheus.yml'), JSON.stringify({ ...config, rule_files: [rules] }));
 }
 
@@ -125,6 +128,7 @@ const reasonIn = (log: string): string =>
   /\berr="((?:[^"\\]|\\.)*)"/
     .exec(log)?.[1]
     ?.replaceAll('\\"', '"')
+    .replaceAll(/\\n */g, ' ')
     .replace(/^\S*rules\.yml: /, '') ?? log.trim();
 
 async function freePort(): Promise<number> {

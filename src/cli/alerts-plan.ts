@@ -1,11 +1,8 @@
-import { randomUUID } from 'node:crypto';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { findPrometheus } from '../alerts/find-prometheus.ts';
 import { lookbackMs } from '../alerts/hold.ts';
 import type { RuleFile } from '../alerts/read-rules.ts';
 import type { AlertsPlan } from '../alerts/record-alerts.ts';
-import { runPrometheus } from '../alerts/run-prometheus.ts';
+import { requireLoadable } from '../alerts/require-loadable.ts';
 import type { Announce, Engine } from '../docker/engine.ts';
 import type { RunFlags } from './run-flags.ts';
 
@@ -17,9 +14,7 @@ export async function alertsPlan(
   announce: Announce,
 ): Promise<AlertsPlan> {
   const prometheus = flags.prometheus ?? (await findPrometheus(engine, announce));
-  const folder = join(tmpdir(), `drill-rules-${randomUUID()}`);
-  const { signal } = new AbortController();
-  await using _ = await runPrometheus(prometheus, folder, {}, rules.groups, signal);
+  await requireLoadable(prometheus, rules);
   return {
     rules,
     prometheus,

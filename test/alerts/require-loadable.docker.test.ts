@@ -1,0 +1,30 @@
+import { expect, test } from 'vitest';
+import { findPrometheus } from '../../src/alerts/find-prometheus.ts';
+import { readRules, type RuleFile } from '../../src/alerts/read-rules.ts';
+import { requireLoadable } from '../../src/alerts/require-loadable.ts';
+import { connectEngine } from '../../src/docker/connect-engine.ts';
+import { temporaryFolder, written } from '../fixtures/snapshots.ts';
+
+const groupsWith = (fields: string) => `groups: [{ name: a, rules: [{ alert: Down, ${fields} }] }]`;
+
+async function load(text: string, changed: Partial<RuleFile> = {}): Promise<void> {
+  using folder = temporaryFolder();
+  const program = await findPrometheus(await connectEngine({ env: process.env }), (_, work) =>
+    work(),
+  );
+  const rules = readRules(written(folder.path, text, 'rules.yaml'));
+  await requireLoadable(program, { ...rules, ...changed });
+}
+
+test('Prometheus gets its own file as it is, but not one for another tool', async () => {
+  const misspelt = groupsWith('expr: up == 0, anotations: ');
+  await expect(load(misspelt)).rejects.toThrow(/rules\.yaml: .*field anotations not found/);
+  await expect(load(groupsWith('expr: up == 0'))).resolves.toBeUndefined();
+  await expect(load(`namespace: a\n${groupsWith('expr: up == 0')}`)).resolves.toBeUndefined();
+});
+
+// Only some releases of Prometheus take the name of an alias for the query.
+test('refuses a file in which Prometheus finds another query', () =>
+  expect(
+    load(groupsWith('expr: up == 0'), { original: Buffer.from(groupsWith('expr: down')) }),
+  ).rejects.toThrow('reads `Down: down` where the file means `Down: up == 0`'));
