@@ -42,7 +42,7 @@ export class ColumnWriter implements Columns {
 
   int(column: number, value: number): number {
     if (!Number.isSafeInteger(value)) throw new RangeError(`${value} is not an integer`);
-    this.#column(column).int(value - (this.#last[column] ?? 0));
+    this.#column(column).int(wrappedSum(value, -(this.#last[column] ?? 0)));
     this.#last[column] = value;
     return value;
   }
@@ -107,7 +107,7 @@ export class ColumnReader implements Columns {
   }
 
   int(column: number): number {
-    const value = (this.#last[column] ?? 0) + this.#column(column).int();
+    const value = wrappedSum(this.#last[column] ?? 0, this.#column(column).int());
     this.#last[column] = value;
     return value;
   }
@@ -122,6 +122,13 @@ export class ColumnReader implements Columns {
   #column(index: number): ByteSource {
     return sourceAt(this.#columns, index);
   }
+}
+
+/** Wraps around at the ends of the safe integers, beyond which a sum would be rounded. */
+function wrappedSum(a: number, b: number): number {
+  if (Math.abs(a + b) <= Number.MAX_SAFE_INTEGER) return a + b;
+  const end = Math.sign(a) * Number.MAX_SAFE_INTEGER;
+  return a - end + (b - end) - Math.sign(a);
 }
 
 function sourceAt(sources: readonly ByteSource[], index: number): ByteSource {
