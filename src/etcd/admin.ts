@@ -60,8 +60,15 @@ export function openAdmin(client: EtcdClient) {
       await rpc(client, method.moveLeader, { targetID: fromHex(to) }, deadlineMs);
     },
     /** Hash of the keyspace up to `revision`; default: the current one. */
-    hashKv: async (revision = 0, deadlineMs = proposalMs) =>
-      hashKvOf(await rpc(client, method.hashKV, { revision: BigInt(revision) }, deadlineMs)),
+    async hashKv(revision = 0, deadlineMs = proposalMs) {
+      const ask = async (at: number) =>
+        hashKvOf(await rpc(client, method.hashKV, { revision: BigInt(at) }, deadlineMs));
+      const hashed = await ask(revision);
+      // After `etcdctl compact 0`, etcd answers for 0 with the hash of that compaction.
+      const mayBeOld =
+        revision === 0 && hashed.hash === hashOfNothing && hashed.compactRevision < 0;
+      return mayBeOld ? await ask(hashed.revision) : hashed;
+    },
     async alarms(deadlineMs = quickMs): Promise<Alarm[]> {
       const request = { action: AlarmRequest_AlarmAction.GET };
       return (await rpc(client, method.alarm, request, deadlineMs)).alarms.map(alarmOf);
@@ -107,3 +114,5 @@ async function requireLearners(client: EtcdClient): Promise<void> {
   const message = `etcd ${version} does not support learners; they require 3.4`;
   throw new EtcdError('MemberAdd', client.target.member, { kind: 'status', code: 12, message });
 }
+
+const hashOfNothing = 1_084_519_789;
