@@ -15,6 +15,7 @@ import {
   Auth,
   Cluster,
   DowngradeRequest_DowngradeAction,
+  KV,
   Lease,
   Maintenance,
 } from './proto/etcd_pb.js';
@@ -68,6 +69,12 @@ export function openAdmin(client: EtcdClient) {
       const mayBeOld =
         revision === 0 && hashed.hash === hashOfNothing && hashed.compactRevision < 0;
       return mayBeOld ? await ask(hashed.revision) : hashed;
+    },
+    /** By the index of the member, which still has the keys that a faulty compaction removed. */
+    async countKeys(revision: number): Promise<number> {
+      const all = { key: Buffer.alloc(1), rangeEnd: Buffer.alloc(1), revision: BigInt(revision) };
+      const request = { ...all, countOnly: true, serializable: true };
+      return Number((await rpc(client, KV.method.range, request, patientMs)).count);
     },
     async alarms(deadlineMs = quickMs): Promise<Alarm[]> {
       const request = { action: AlarmRequest_AlarmAction.GET };

@@ -18,7 +18,7 @@ const hashesWithinMs = 60_000;
 /** A compaction between two hashes makes them differ. */
 const mostRounds = 3;
 
-type Admin = Pick<ReturnType<typeof openAdmin>, 'status' | 'hashKv'>;
+type Admin = Pick<ReturnType<typeof openAdmin>, 'status' | 'hashKv' | 'countKeys'>;
 
 /**
  * Hashes the data of all members at one revision, one member after another: writes on a member wait meanwhile. Without
@@ -42,8 +42,28 @@ export async function hashInTurn(
         revisions[index] !== Infinity && !notHashed.includes('future revision'),
     );
     const compacted = new Set(asked.map(({ compactRevision }) => compactRevision));
-    if (compacted.size <= 1 || round === mostRounds) return hashes;
+    if (compacted.size > 1 && round < mostRounds) continue;
+    const admins = members.flatMap(({ admin }, nth) =>
+      hashes[nth]?.hash === undefined ? [] : admin,
+    );
+    const mayBeLeftovers =
+      new Set(hashes.flatMap(({ hash }) => hash ?? [])).size > 1 &&
+      hashes.some(({ compactRevision = 0 }) => compactRevision > 0) &&
+      (await areEmpty(admins, revision));
+    return mayBeLeftovers
+      ? hashes.map((each) => (each.hash === undefined ? each : emptied))
+      : hashes;
   }
+}
+
+const emptied = {
+  notHashed: 'without any key, etcd also hashes the revisions that a compaction is still removing',
+};
+
+/** A member that does not count may have keys. */
+async function areEmpty(admins: readonly Admin[], revision: number): Promise<boolean> {
+  const counts = await Promise.allSettled(admins.map((admin) => admin.countKeys(revision)));
+  return counts.every((each) => each.status === 'fulfilled' && each.value === 0);
 }
 
 async function hashAt(admin: Admin, revision: number): Promise<HashedMember> {

@@ -14,6 +14,7 @@ function stageWith(
       image: { version: index === 0 ? '3.6.16' : version },
       admin: {
         status: async () => ({ revision: 7 }),
+        countKeys: async () => 1,
         hashKv: async () => ({
           hash: left.length > 1 ? left.shift() : left[0],
           compactRevision: 3,

@@ -6,6 +6,7 @@ import { hashInTurn } from '../../src/etcd/hash-in-turn.ts';
 function memberAt(...revisions: number[]) {
   const admin = {
     status: async () => ({ revision: 9 }) as MemberStatus,
+    countKeys: async () => 0,
     hashKv: async (asked = 0) => ({
       memberId: 'm1',
       revision: revisions.shift() ?? 0,
@@ -26,3 +27,23 @@ test.each([[[10]], [[9, 10]]])('takes no hash of a later revision: %j', async (r
     { hash: 1, compactRevision: 4, hashRevision: 9 },
   ]);
 });
+
+test.each([
+  [0, 2, 4, [undefined, undefined]],
+  [1, 2, 4, [1, 2]],
+  [0, 1, 4, [1, 1]],
+  [0, 2, -1, [1, 2]],
+])(
+  'beside an empty member, one has %d keys and the hash %d, compacted to %d',
+  async (keys, otherHash, compactRevision, expected) => {
+    const member = (count: number, hash: number) => ({
+      admin: {
+        ...memberAt().admin,
+        countKeys: async () => count,
+        hashKv: async () => ({ memberId: 'm1', revision: 9, hash, compactRevision }),
+      },
+    });
+    const hashes = await hashInTurn([member(0, 1), member(keys, otherHash)]);
+    expect(hashes.map(({ hash }) => hash)).toEqual(expected);
+  },
+);

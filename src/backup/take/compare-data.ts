@@ -1,3 +1,4 @@
+import { EtcdError } from '../../etcd/error.ts';
 import { openAdmin } from '../../etcd/admin.ts';
 import { type EtcdClient, openClient } from '../../etcd/client.ts';
 import { inAnotherCluster } from '../../etcd/by-cluster.ts';
@@ -149,15 +150,11 @@ async function compareMembers(
   };
 }
 
-/** etcd counts in its index, which still has the keys that a faulty compaction removed. A string is why it did not count. */
-async function countKeys(client: EtcdClient, revision: number): Promise<number | string> {
-  const outcome = await client.perform(
-    { kind: 'range', key: '\0', end: '\0', revision, countOnly: true, serializable: true },
-    { deadlineMs: 10_000 },
-  );
-  if (outcome.status !== 'ok') return outcome.error.message;
-  return outcome.result.kind === 'range' ? outcome.result.count : 'no answer';
-}
+/** A string is why it did not count. */
+const countKeys = (client: EtcdClient, revision: number): Promise<number | string> =>
+  openAdmin(client)
+    .countKeys(revision)
+    .catch((error: unknown) => (error instanceof EtcdError ? error.details : messageOf(error)));
 
 /** A member next to the one that served the backup. */
 interface Result {

@@ -21,6 +21,7 @@ async function diagnosed(hashes: readonly number[], m3: Partial<MemberState>, co
   const admins = members.map(({ name }) => ({
     admin: {
       status: async () => ({ revision: 9 }) as MemberStatus,
+      countKeys: async () => 1,
       hashKv: async () => ({
         memberId: name,
         revision: 9,
