@@ -140,7 +140,7 @@ async function runAll(
         if (run.folder !== undefined || stop.aborted) continue;
         // It could not even start, and neither can the others.
         failed.abort();
-        throw new DrillError(run.output.trim());
+        throw new DrillError(run.output.trim().replace(/^drill: /, ''));
       }
     }
   };

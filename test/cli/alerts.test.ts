@@ -68,3 +68,8 @@ test('`drill.config.ts` changes neither the size of a test nor its result file',
   expect(stderr).toContain('--members 3');
   expect(stderr).toContain('--reporter json');
 });
+
+test('passes on why a run could not start', async () => {
+  const { stderr } = await alertsWith("console.error('drill: Prometheus refuses it');");
+  expect(stderr).toMatch(/^drill: Prometheus refuses it$/m);
+});
