@@ -44,7 +44,8 @@ export default scenario(
   async (stage) => {
     const { cluster, load, step, random, trigger, parameters } = stage;
     const { verify } = parameters;
-    if (parameters.change === 'kill') requireMajorityWithoutOne(cluster);
+    // To verify the backup of the isolated member, the others must answer a linearizable read.
+    if (verify || parameters.change === 'kill') requireMajorityWithoutOne(cluster);
     await step('Back up every member in turn', async () => {
       for (const member of cluster.members) await backUpHealthy(stage, member, { verify });
     });

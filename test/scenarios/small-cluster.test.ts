@@ -19,11 +19,14 @@ test.each([
   );
 });
 
-test('`backup` kills no leader that the quorum needs', async () => {
-  const [loaded] = await loadScenarios(['backup']);
-  const stage = { cluster: { members: ['m1', 'm2'] }, parameters: { change: 'kill' } };
-  await expect(loaded?.scenario.timeline(stage as never)).rejects.toThrow('needs a majority');
-});
+test.each([{ change: 'kill' }, { verify: true }])(
+  '`backup` with %j needs a majority without one',
+  async (parameters) => {
+    const [loaded] = await loadScenarios(['backup']);
+    const stage = { cluster: { members: ['m1', 'm2'] }, parameters };
+    await expect(loaded?.scenario.timeline(stage as never)).rejects.toThrow('needs a majority');
+  },
+);
 
 test.each([
   ['follower', 1000, 'needs a majority'],
