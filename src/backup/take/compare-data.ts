@@ -164,9 +164,12 @@ interface Result {
   readonly reason?: string;
 }
 
-/** The hash of a compaction counts only if it differs: a member forgets it when it restarts. */
-const worse = (ofCompaction: Result, next: Result): Result =>
-  typeof ofCompaction.data === 'number' && typeof next.data !== 'number' ? ofCompaction : next;
+/** A member forgets the hash of a compaction when it restarts. The next one covers the rest. */
+function worse(ofCompaction: Result, next: Result): Result {
+  if (typeof ofCompaction.data === 'number' && typeof next.data !== 'number') return ofCompaction;
+  const isInPart = ofCompaction.data === undefined && next.data === 'same';
+  return isInPart ? { ...next, reason: 'the values that the next write replaced' } : next;
+}
 
 /** For the revision of a compaction, etcd repeats the hash of that time. That of the next one lacks the values that it replaced. */
 async function revisionsToHash(source: EtcdClient, revision: number): Promise<number[]> {

@@ -219,7 +219,11 @@ test('does not trust the hash of a compaction after the next write', async () =>
   const replaced = { ...later, oldHashes: [8, 7, 7] };
   await expect(compared([7, 7, 7], [], [], replaced)).rejects.toThrow('The data of m1 differs');
   const restarted = { ...later, oldHashes: [1, 1, 0] };
-  expect((await compared([7, 7, 7], [], [], restarted)).same).toEqual(['m2', 'm3']);
+  expect(await compared([7, 7, 7], [], [], restarted)).toMatchObject({
+    same: ['m2', 'm3'],
+    notCompared: expect.arrayContaining(['m3 (the values that the next write replaced)']),
+  });
+  expect((await compared([7, 7, 7], [], [], later)).notCompared.join()).not.toContain('replaced');
 });
 
 test('rejects a backup with more keys than its member counts', async () => {
