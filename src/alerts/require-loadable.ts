@@ -17,10 +17,11 @@ export async function requireLoadable(
   const loaded = await loadedFrom(original, program).catch((error: unknown) => {
     throw new DrillError(`${path}: ${messageOf(error)}. ${advice}`, undefined, error);
   });
-  const at = tested.findIndex((each, index) => each !== loaded[index]);
-  if (at >= 0)
+  const read = loaded.find((each) => !tested.includes(each));
+  const meant = tested.find((each) => !loaded.includes(each));
+  if ((read ?? meant) !== undefined)
     throw new DrillError(
-      `${path}: Prometheus (${program}) reads ${loaded[at] ?? 'nothing'} where the file means ${tested[at]}. It may not resolve an alias such as \`*name\` there. ${advice}`,
+      `${path}: Prometheus (${program}) reads ${read ?? 'nothing'} where the file means ${meant ?? 'another rule'}. It may not resolve an alias such as \`*name\` there. ${advice}`,
     );
 }
 

@@ -28,3 +28,10 @@ test('refuses a file in which Prometheus finds another query', () =>
   expect(
     load(groupsWith('expr: up == 0'), { original: Buffer.from(groupsWith('expr: down')) }),
   ).rejects.toThrow('reads `Down: down` where the file means `Down: up == 0`'));
+
+test('the order of groups does not matter, which changes with names that are numbers', async () => {
+  const groups = ['02', '10'].map(
+    (name) => `{ name: ${name}, rules: [{ alert: A, expr: up == ${name} }] }`,
+  );
+  await expect(load(`groups: [${groups.join()}]`)).resolves.toBeUndefined();
+});
