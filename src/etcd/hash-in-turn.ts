@@ -56,7 +56,7 @@ export async function hashInTurn(
   }
 }
 
-const emptied = {
+export const emptied = {
   notHashed: 'without any key, etcd also hashes the revisions that a compaction is still removing',
 };
 

@@ -31,6 +31,7 @@ test.each([[[10]], [[9, 10]]])('takes no hash of a later revision: %j', async (r
 test.each([
   [0, 2, 4, [undefined, undefined]],
   [1, 2, 4, [1, 2]],
+  [NaN, 2, 4, [1, 2]],
   [0, 1, 4, [1, 1]],
   [0, 2, -1, [1, 2]],
 ])(
@@ -39,7 +40,8 @@ test.each([
     const member = (count: number, hash: number) => ({
       admin: {
         ...memberAt().admin,
-        countKeys: async () => count,
+        countKeys: async (revision: number) =>
+          Number.isNaN(count) || revision !== 9 ? Promise.reject(new Error('no answer')) : count,
         hashKv: async () => ({ memberId: 'm1', revision: 9, hash, compactRevision }),
       },
     });

@@ -61,6 +61,10 @@ describe('rejects', () => {
     ['rounds=', '`--set rounds=`: expected a whole number from 1 to 5.'],
     ['rounds=0x2', '`--set rounds=0x2`: expected a whole number from 1 to 5.'],
     ['to=3.6', '`--set to=3.6`: expected a full etcd version, for example 3.6.16.'],
+    [
+      'to=3.6.12345678901234567',
+      '`--set to=3.6.12345678901234567`: expected a full etcd version, for example 3.6.16.',
+    ],
     ['to=3.06.1', '`--set to=3.06.1`: expected a full etcd version, for example 3.6.16.'],
     ['strict=yes', '`--set strict=yes`: expected true or false.'],
   ])('%s', (setting, message) => {

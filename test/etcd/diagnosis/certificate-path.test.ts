@@ -28,7 +28,10 @@ function issuer(folder: string, kind: keyof typeof keys) {
   written(folder, '[req]\ndistinguished_name=d\nstring_mask=default\n[d]\n', 'printable');
   return (name: 'ca' | 'own', flags = '') => {
     const role = name === 'ca' ? '-addext basicConstraints=CA:TRUE' : '-CA ca.pem -CAkey ca.key';
-    const words = `req -x509 -key ${name}.key -subj /CN=${name} ${role} ${flags}`.trim().split(' ');
+    const words = `req -x509 -key ${name}.key -subj /CN=${name} ${role} ${flags}`
+      .split(' ')
+      .filter(Boolean)
+      .map((word) => word.replace('␣', ' '));
     const pem = execFileSync('openssl', words, { cwd: folder, stdio: 'pipe' });
     written(folder, pem, `${name}.pem`);
     return new X509Certificate(pem);
@@ -61,7 +64,7 @@ test.each([
   expect(certificatePath([own], [own]).flaw).toBeUndefined();
 });
 
-test.each(['-config printable', '-subj /CN=CA'])(
+test.each(['-config printable', '-subj /CN=CA', '-subj /CN=ca␣'])(
   'Go refuses the renewal of an authority that was made with %s',
   (flags) => {
     using folder = temporaryFolder();

@@ -75,6 +75,7 @@ test('a shared SHA-1 signature is doubtful once no setting allows it', () => {
   const peers = ['sha1 ca:1', 'new sha1 ca:1'];
   expect(diagnosed(peers, [], 0, '3.5.16').refused).toEqual([]);
   expect(diagnosed(peers)).toEqual({ refused: ['m2'], unseen: expect.stringContaining('SHA-1') });
+  expect(diagnosed(['sha1 rotating ca:1', 'sha1 rotating ca:2']).unseen).toContain('SHA-1');
   expect(diagnosed(['sha1 flawed ca:1', 'sha1 ca:1']).unseen).toContain('which is flawed');
 });
 

@@ -11,6 +11,8 @@ import { withFirstWatch } from '../../../src/etcd/diagnosis/both-watches.ts';
 import { firstRoom } from '../../../src/etcd/diagnosis/next-compaction.ts';
 import { refusedPeers } from '../../../src/etcd/diagnosis/peer-certificates.ts';
 import { bridges } from '../../../src/etcd/diagnosis/peer-links.ts';
+import { whyUnhashable } from '../../../src/etcd/diagnosis/rules/different-data.ts';
+import { emptied } from '../../../src/etcd/hash-in-turn.ts';
 import { retentionOf } from '../../../src/etcd/diagnosis/retention.ts';
 import { leaderChanges } from '../../../src/etcd/diagnosis/rules/leader-changes.ts';
 import { backup as backupRule } from '../../../src/etcd/diagnosis/rules/backup.ts';
@@ -4588,3 +4590,10 @@ test.each(['1m30s', '90000ms', '90000000us', '90000000µs', '90000000000ns'])(
     expect(retentionOf({ ...healthy, ...flagged })).toBeCloseTo(90);
   },
 );
+
+test('nobody can compare the values of a keyspace that is being emptied', () => {
+  const hashedWith = (more: object) =>
+    whyUnhashable({ ...healthy, ...all({ differsFrom: [], ...more }) });
+  expect(hashedWith(emptied)).toContain('without any key');
+  expect(hashedWith({ notHashed: 'permission denied' })).toBeUndefined();
+});

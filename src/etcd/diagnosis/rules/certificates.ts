@@ -96,7 +96,7 @@ export const certificates: Rule = (state) => {
 function mayBeSpare(authority: Certificate, state: ClusterState): string | undefined {
   if (authority.isCopy)
     return ', unless members trust a renewed one: drill saw only a copy in a chain';
-  // An intermediate authority on the only way to `--cacert` is needed. Its chain was installed after the start.
+  // An intermediate authority on the only way to `--cacert` counts as needed: its chain may have been installed after the start.
   const outliving = peersIn(state).filter(
     ({ own, startedAtMs = 0, isRenewed }) =>
       startedAtMs > Date.parse(authority.endsAt ?? '') &&

@@ -1,5 +1,6 @@
 import { listed, nameList } from '../../../lib/listed.ts';
 import { replacements, saveEach } from '../commands.ts';
+import { emptied } from '../../hash-in-turn.ts';
 import { whyNotToHash } from '../compare-hashes.ts';
 import { mostAgreeing } from '../most-agreeing.ts';
 import { judged, type Problem, type Rule } from '../rule.ts';
@@ -64,6 +65,7 @@ function whyUncompared(state: ClusterState): string {
 /** Set if the values of this cluster cannot be compared, whoever asks. */
 export function whyUnhashable(state: ClusterState): string | undefined {
   const voters = comparable(state);
+  if (voters.some(({ notHashed }) => notHashed === emptied.notHashed)) return emptied.notHashed;
   return voters.some(({ notHashed }) => notHashed?.includes('has been compacted'))
     ? 'this release needs a write after a compaction to hash them'
     : whyNotToHash(voters);
