@@ -57,6 +57,8 @@ export interface Connection {
   acquire(waiter: Waiter): () => void;
   /** Pending calls on the session, by default the current one, finish; new ones use another. */
   retire(session?: Session): void;
+  /** Whether a new call would wait here, because the server allows no more streams. */
+  isFull(): boolean;
   close(): void;
 }
 
@@ -94,6 +96,9 @@ export function openConnection(address: string, tls?: Tls): Connection {
       session.retired = true;
       if (session.streams === 0) session.http2.destroy();
     },
+    isFull: () =>
+      current !== undefined &&
+      current.streams >= (current.http2.remoteSettings.maxConcurrentStreams ?? Infinity),
     close() {
       abandonAttempts();
       settle(undefined, 'the client was closed');

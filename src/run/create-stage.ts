@@ -155,6 +155,9 @@ export function startProbe(
   const attempt = async (member: Member, request: Request): Promise<void> => {
     // The checker allows no operation of a client after one with unknown outcome.
     const client = nextProbeClient++;
+    const { connection } = member.client;
+    // It must reach etcd, and not wait behind the requests that an isolated member leaves unanswered.
+    if ('serializable' in request && connection.isFull()) connection.retire();
     const invokedMs = nowMs();
     const outcome = await unrecorded(member).perform(request, { deadlineMs });
     record({ client, member: member.name, invokedMs, returnedMs: nowMs(), request, outcome });

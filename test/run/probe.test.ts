@@ -1,0 +1,27 @@
+import { fromBinary } from '@bufbuild/protobuf';
+import { expect, test } from 'vitest';
+import type { Member } from '../../src/cluster/member.ts';
+import { openClient } from '../../src/etcd/client.ts';
+import { RangeRequestSchema, RangeResponseSchema } from '../../src/etcd/proto/etcd_pb.js';
+import { startProbe } from '../../src/run/create-stage.ts';
+import { answer, type FakeAnswer, startFakeEtcd } from '../fixtures/fake-etcd.ts';
+
+test('a serializable read reaches an isolated member that allows only two streams', async () => {
+  const reconnected = Promise.withResolvers<FakeAnswer>();
+  await using etcd = await startFakeEtcd(
+    (method, request) =>
+      method === 'Range' && fromBinary(RangeRequestSchema, request).serializable
+        ? answer(RangeResponseSchema, { header: { revision: 1n } })
+        : reconnected.promise,
+    undefined,
+    undefined,
+    { maxConcurrentStreams: 2 },
+  );
+  await using client = openClient({ member: 'm1', address: etcd.address });
+  await client.perform({ kind: 'range', key: 'a', serializable: true }, { deadlineMs: 10_000 });
+  const first = Promise.withResolvers<object>();
+  await using _ = startProbe([{ name: 'm1', client } as Member], () => 0, first.resolve);
+  const operation = await first.promise;
+  reconnected.resolve({ code: 14, details: 'etcdserver: leader changed' });
+  expect(operation).toMatchObject({ request: { serializable: true }, outcome: { status: 'ok' } });
+});
