@@ -13,6 +13,8 @@ export const slowSyncMs = 64;
 export const hangsMs = 4096;
 /** Two heartbeats. */
 export const stallMs = 200;
+/** Of a defragmentation: less than an election takes. Many teams defragment by a schedule. */
+export const briefMs = 1000;
 /** About 8 s. Earlier ones would hide a network that has just changed. */
 const latestReads = 32;
 /** etcd sends a snapshot in messages of this size. */

@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { EtcdTarget } from '../client.ts';
-import { activityBetween } from './activity.ts';
+import { activityBetween, briefMs } from './activity.ts';
 import {
   connectedTo,
   linksAtEnd,
@@ -81,6 +81,7 @@ export async function watchMember(
       ...(known.starts > 0 && { hasRestarted: !last || !startedBefore(last, startMs - scriptMs) }),
     };
   const activity = activityBetween(first, last, answersMs, recent, reads);
+  const defragmentedMs = activity && (activity.defragmentedMs ?? (await ifBrief(target, first)));
   const slowestGrowth =
     recent && late && Math.min(growth(first, recent), growth(recent, late), growth(late, last));
   const throttled = cpuBefore && cpuAfter && shareThrottled(cpuBefore, cpuAfter);
@@ -111,11 +112,18 @@ export async function watchMember(
     ...(activity && {
       activity: {
         ...activity,
+        ...(defragmentedMs !== undefined && { defragmentedMs }),
         ...(slowestGrowth !== undefined && { slowestGrowth }),
         ...(throttled !== undefined && { throttled }),
       },
     }),
   };
+}
+
+/** The time spent in defragmentations since `first`, if the one that is under way ends soon. */
+async function ifBrief(target: EtcdTarget, first: Reading): Promise<number | undefined> {
+  const later = await pause(briefMs).then(() => readMetrics(target));
+  return later && activityBetween(first, later, [])?.defragmentedMs;
 }
 
 /** Of the database, in bytes per second. */

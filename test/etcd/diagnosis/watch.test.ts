@@ -267,3 +267,20 @@ test.each([
   const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
   expect(await watchMember({ member: 'm1', address }, 100)).toMatchObject({ reaches });
 });
+
+test.each([
+  [[0, 1, 0], 150],
+  [[0, 1, 1], undefined],
+])('waits for a defragmentation that is under way at the end: %j', async (inFlight, ms) => {
+  await using server = createServer((_, answer) => {
+    const now = inFlight.shift();
+    const seconds = inFlight.length === 0 && now === 0 ? 0.15 : 0;
+    answer.end(
+      `etcd_disk_defrag_inflight ${now}\netcd_disk_backend_defrag_duration_seconds_sum ${seconds}\n`,
+    );
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const { activity } = await watchMember({ member: 'm1', address }, 100);
+  expect([activity?.defragmentations, activity?.defragmentedMs]).toEqual([1, ms]);
+});

@@ -1,9 +1,7 @@
 import { milliseconds } from '../../../report/format.ts';
+import { briefMs } from '../activity.ts';
 import { judgedTogether, sinceChange, unwatched, watchedIn } from '../compare-members.ts';
 import type { Rule } from '../rule.ts';
-
-/** Less than an election takes. Many teams defragment by a schedule. */
-const briefMs = 1000;
 
 /** A member answers no client while it defragments its database. */
 export const defragmentation: Rule = (state) => {
