@@ -1,3 +1,4 @@
+import { emptied } from '../etcd/hash-in-turn.ts';
 import { recoveriesOf, recoveryTimeMs } from '../facts/steps.ts';
 import type { RecordedRun } from '../record/journal/recorded-run.ts';
 import { type Rehearsal, rehearsalOf } from '../record/rehearsal.ts';
@@ -119,7 +120,8 @@ function keyspace({ comparison }: Restored, { snapshot }: Rehearsal): Findings {
   };
 }
 
-function membersAgree({ members }: Restored, { snapshot: { revision } }: Rehearsal): Findings {
+function membersAgree({ members }: Restored, { snapshot }: Rehearsal): Findings {
+  const { revision, keys, compactRevision } = snapshot;
   const hashes = new Map<number, string[]>();
   const silent: string[] = [];
   for (const { name, hash } of members) {
@@ -127,6 +129,8 @@ function membersAgree({ members }: Restored, { snapshot: { revision } }: Rehears
     else hashes.set(hash.value, [...(hashes.get(hash.value) ?? []), name]);
   }
   const sides = [...hashes].map(([hash, names]) => `${hash} on ${names.join(', ')}`);
+  if (sides.length > 1 && keys === 0 && compactRevision > 0)
+    return { gaps: [`The hashes cannot be compared: ${emptied.notHashed}`] };
   return {
     violations: [sides.length > 1 && `HashKV differs at revision ${revision}: ${sides.join('; ')}`],
     gaps: silent.slice(0, 1),

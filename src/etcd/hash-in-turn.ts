@@ -46,11 +46,7 @@ export async function hashInTurn(
     const admins = members.flatMap(({ admin }, nth) =>
       hashes[nth]?.hash === undefined ? [] : admin,
     );
-    const mayBeLeftovers =
-      new Set(hashes.flatMap(({ hash }) => hash ?? [])).size > 1 &&
-      hashes.some(({ compactRevision = 0 }) => compactRevision > 0) &&
-      (await areEmpty(admins, revision));
-    return mayBeLeftovers
+    return (await differByLeftovers(admins, hashes, revision))
       ? hashes.map((each) => (each.hash === undefined ? each : emptied))
       : hashes;
   }
@@ -60,8 +56,14 @@ export const emptied = {
   notHashed: 'without any key, etcd also hashes the revisions that a compaction is still removing',
 };
 
-/** A member that does not count may have keys. */
-async function areEmpty(admins: readonly Admin[], revision: number): Promise<boolean> {
+/** Whether `emptied` may explain why these hashes differ. A member that does not count may have keys. */
+export async function differByLeftovers(
+  admins: readonly Admin[],
+  hashes: readonly HashedMember[],
+  revision: number,
+): Promise<boolean> {
+  const differ = new Set(hashes.flatMap(({ hash }) => hash ?? [])).size > 1;
+  if (!differ || hashes.every(({ compactRevision = 0 }) => compactRevision <= 0)) return false;
   const counts = await Promise.allSettled(admins.map((admin) => admin.countKeys(revision)));
   return counts.every((each) => each.status === 'fulfilled' && each.value === 0);
 }

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { emptied } from '../../src/etcd/hash-in-turn.ts';
 import { rehearsalAssertions } from '../../src/assertions/rehearsal-checks.ts';
 import type { RecordedRun } from '../../src/record/journal/recorded-run.ts';
 import type { Verdict } from '../../src/record/verdict.ts';
@@ -154,6 +155,18 @@ describe('each check', () => {
       'violated',
       runWith({ members: [{ ...first, hash: { kind: 'found', value: 78 } }, ...others] }),
       'HashKV differs at revision 500: 78 on m1; 77 on m2, m3',
+    ],
+    [
+      'members-agree',
+      'inconclusive',
+      rehearsedRun({
+        snapshot: { ...rehearsal.snapshot, keys: 0, compactRevision: 500 },
+        restored: {
+          ...restored,
+          members: [{ ...first, hash: { kind: 'found', value: 78 } }, ...others],
+        },
+      }),
+      `The hashes cannot be compared: ${emptied.notHashed}`,
     ],
     [
       'members-agree',

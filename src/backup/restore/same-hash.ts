@@ -4,6 +4,7 @@ import { EtcdError } from '../../etcd/error.ts';
 import { openAdmin } from '../../etcd/admin.ts';
 import type { HashKv } from '../../etcd/admin-answers.ts';
 import type { EtcdClient } from '../../etcd/client.ts';
+import { differByLeftovers, emptied } from '../../etcd/hash-in-turn.ts';
 import { notComparable } from './not-comparable.ts';
 
 /** Members compact at slightly different times. */
@@ -23,6 +24,11 @@ export async function sameHash(
   const [first, ...others] = await comparable(clients, revision);
   const other = others.find(({ hash }) => hash !== first.hash);
   if (other === undefined) return first.hash;
+  if (await differByLeftovers(clients.map(openAdmin), [first, ...others], revision))
+    throw new DrillError(
+      `The members have no keys, and their hashes cannot be compared: ${emptied.notHashed}. Is it the right file?`,
+      exitCode.inconclusive,
+    );
   throw new DrillError(
     `${other.member} and ${first.member} differ at revision ${revision} (hashes ${other.hash} and ${first.hash}): one is damaged, or they were not restored from the same backup with the same \`--bump-revision\`. Stop them all and restore them by one plan.`,
     exitCode.violated,

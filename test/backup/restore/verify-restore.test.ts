@@ -160,7 +160,7 @@ async function member(
       return { code: 11, details: 'etcdserver: mvcc: required revision has been compacted' };
     const added = extra ? [{ key: Buffer.from('zzz') }] : [];
     const kvs = revision === 0n ? now : [...served(), ...added];
-    return answer(RangeResponseSchema, { header, kvs });
+    return answer(RangeResponseSchema, { header, kvs, count: BigInt(kvs.length) });
   });
   const client = openClient({ member: name, address: etcd.address });
   open.use(etcd);
