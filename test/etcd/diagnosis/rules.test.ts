@@ -4597,3 +4597,12 @@ test('nobody can compare the values of a keyspace that is being emptied', () => 
   expect(hashedWith(emptied)).toContain('without any key');
   expect(hashedWith({ notHashed: 'permission denied' })).toBeUndefined();
 });
+
+test.each([
+  [undefined, true],
+  [{}, false],
+])('with the settings %j, a cut between followers may be a timeout: %s', (settings, isNamed) => {
+  const members = cutFollowers.members!.map((each) => ({ ...each, settings }));
+  const [found] = diagnose({ ...healthy, members }, ['peer-address']).findings;
+  expect(found?.remedy.includes('--raft-read-timeout')).toBe(isNamed);
+});

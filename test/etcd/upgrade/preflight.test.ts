@@ -139,7 +139,7 @@ describe('rejects an upgrade', () => {
       }),
       '3.6.16',
       'm2 and m3 cannot connect to each other: if m1 fails, nobody can write',
-      'Check the network and the firewalls between the peer ports of m2 and m3.',
+      'Check the network and the firewalls between the peer ports of m2 and m3. If these are fine, another member may have a longer `--raft-read-timeout` in a variable or file: `--on` checks this.',
     ],
     [
       'downgrade-left-enabled',

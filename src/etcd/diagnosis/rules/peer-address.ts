@@ -69,10 +69,15 @@ export const issueForBoth = (name: string): string =>
 function cutOff(state: ClusterState, { ends }: PeerLink): Problem {
   const needed = bridges(state);
   const end = needed.length === 0 ? '' : `: if ${list(needed)} fails, nobody can write`;
+  // Followers see only the sum of their heartbeats, so the fewer ones of a third member look the same.
+  const mayBeSlower = state.members.some(({ name, settings }) => !settings && !ends.includes(name));
+  const otherwise = mayBeSlower
+    ? '. If these are fine, another member may have a longer `--raft-read-timeout` in a variable or file: `--on` checks this'
+    : '';
   return {
     severity: needed.length === 0 ? 'warning' : 'failure',
     why: `${list(ends)} cannot connect to each other${end}`,
-    remedy: `Check the network and the firewalls between the peer ports of ${list(ends)}`,
+    remedy: `Check the network and the firewalls between the peer ports of ${list(ends)}${otherwise}`,
   };
 }
 
