@@ -2,10 +2,11 @@ import type { AlertSpan, RuleActivity, Setup } from '../facts/alerts.ts';
 import { setups } from '../facts/alerts.ts';
 import { formatDuration } from '../lib/duration.ts';
 import { lateForCertificates } from './certificate-timing.ts';
+import { timeLimitIn, unmetIn } from './conditions.ts';
 import { type Filling, wrongSizeIn } from './filling-database.ts';
 import { type Outage, silentIn } from './lasting-outage.ts';
 import { leftToOthers } from './not-checked.ts';
-import { keptLabels, partsOf, rangesOf } from './promql.ts';
+import { keptLabels, rangesOf } from './promql.ts';
 import type { FileRule } from './read-rules.ts';
 import {
   dependenceOf,
@@ -37,6 +38,8 @@ export interface RuleTest {
   /** Why Prometheus could not evaluate the rule. */
   readonly errors?: readonly { readonly setup: Setup; readonly reason: string }[];
   readonly values: RunValues;
+  /** The expressions for which Prometheus had an answer, even an empty one. Default: all. */
+  readonly asked?: ReadonlySet<string>;
   readonly silentOutages?: readonly Outage[] | undefined;
   /** The made-up sizes at which it fires. */
   readonly fillings?: readonly Filling[] | undefined;
@@ -206,13 +209,8 @@ function mustFire(rule: Rule, one: RuleTest, wrong: During, all: readonly RuleTe
   if (test.moves?.test('up') && lastMs < wrong.endMs - recordedWithinMs)
     return { state: 'part', text: `${fired}, but ${cleared(lastMs)}` };
   const text = `${fired}, ${cleared(clearedMs)}`;
-  const conditions = partsOf(rule.expr).filter(({ kind }) => kind === 'condition');
-  const unmet = conditions.filter(({ expr }) => !all.some((each) => each.values.has(expr))).length;
-  if (unmet > 0 && unmet < conditions.length)
-    return {
-      state: 'part',
-      text: `${text}, but ${unmet} of its ${conditions.length} conditions was never true`,
-    };
+  const unmet = unmetIn(rule, all);
+  if (unmet) return { state: unmet.state, text: `${text}, but ${unmet.text}` };
   const unreadable = usual.unreadable ?? pods.unreadable;
   if (unreadable !== undefined)
     return { state: 'part', text: `${text}, but the template of its \`${unreadable}\` fails` };
@@ -224,6 +222,7 @@ function mustFire(rule: Rule, one: RuleTest, wrong: During, all: readonly RuleTe
   const why =
     missing ??
     unratedIn(rule) ??
+    timeLimitIn(rule) ??
     labelTrapIn(rule) ??
     wrongSizeIn(rule.expr, one.fillings) ??
     lateForCertificates(rule);

@@ -64,6 +64,7 @@ export function recordedTest(
         activity.some((each) => each.rule === error.rule),
       ),
       values: new Map(values.map((each) => [each.expr, each])),
+      asked: new Set(told.map(({ expr }) => expr)),
       silentOutages: outages?.silent,
       fillings: isFull ? fillings?.firing : undefined,
       electionsMs: eventsOf(journal, 'elected').map(({ t }) => t),

@@ -12,6 +12,7 @@ test.for([
   ['member-down', 'up{instance="m1:2379"} == 0', minute, { instance: 'm1' }, 'right'],
   ['member-down', 'up == 0', minute, { instance: '{{ $labels.job }}-member' }, 'open'],
   ['member-down', 'up == 0', minute, { instance: '{{ index $labels "pod" }}' }, 'right'],
+  ['member-down', 'up == 0 and on() hour() >= 8', minute, {}, 'open'],
   ['member-down', 'min(up) == 0', minute, { instance: 'etcd-prod' }, 'right'],
 ] as const)('%s: `%s` for %i ms with %j is %s', ([id, expr, forMs, labels, state]) => {
   const rule = { ...down, expr, forMs, labels: JSON.stringify(labels) };

@@ -1,0 +1,27 @@
+import { expect, test } from 'vitest';
+import { timeLimitIn, unmetIn } from '../../src/alerts/conditions.ts';
+
+test.each([
+  [['(a)', '(b)'], 'part'],
+  [['(a)'], 'open'],
+])('one of two conditions has values, and Prometheus answered for %j: %s', (asked, state) => {
+  const values = new Map([['(a)', { points: [] }]]);
+  expect(unmetIn({ expr: 'a or b' }, [{ values }, { values, asked: new Set(asked) }])?.state).toBe(
+    state,
+  );
+});
+
+const age = 'time() - process_start_time_seconds';
+
+test.each([
+  [`up == 0 and (${age}) < 1800`, /older cluster/],
+  [`up == 0 unless ${age} > 1800`, /older cluster/],
+  ['up == 0 and process_start_time_seconds > time() - 1800', /older cluster/],
+  [`up == 0 and ${age} > 60`, /^$/],
+  [`up == 0 unless ${age} < 60`, /^$/],
+  [`${age} < 300`, /^$/],
+  ['up == 0 and on() hour() >= 8', /time or the date/],
+  ['up{job="hour("} == 0', /^$/],
+])('%s at another time', (expr, why) => {
+  expect(timeLimitIn({ expr }) ?? '').toMatch(why);
+});
