@@ -23,9 +23,11 @@ export const peerLinks = (members: readonly MemberState[], all = members): PeerL
       const wasAway = all.some(
         (each) => each !== one && each !== other && (each.hasRestarted === true || hasHung(each)),
       );
-      const isCounted = paces.size === 1 && paces.has('5s') && !wasAway;
+      // With a longer timeout, heartbeats are too rare to count.
+      const isUsual = paces.size === 1 && paces.has('5s');
+      const isCounted = isUsual && !wasAway;
       const isCut = (hasLeader || isCounted) && told.every((each) => each === false);
-      const isHeard = hasLeader || (paces.size === 1 && !areMixed(members));
+      const isHeard = hasLeader || (isUsual && !areMixed(members));
       const isConnected = isHeard && told.includes(true) && !told.includes(false);
       return {
         ends: [one.name, other.name],

@@ -4606,3 +4606,26 @@ test.each([
   const [found] = diagnose({ ...healthy, members }, ['peer-address']).findings;
   expect(found?.remedy.includes('--raft-read-timeout')).toBe(isNamed);
 });
+
+test.each([
+  [1, 'warning'],
+  [29.5, 'failure'],
+])(
+  '%d days after a start, a compaction of rewritten keys after 30 days is a %s',
+  (days, severity) => {
+    const settings = { 'auto-compaction-retention': '720h' };
+    const started = all({ settings, startedAtMs: Date.parse(takenAt) - days * 86_400_000 });
+    const { findings } = diagnose({ ...healthy, ...started, compactTo: 'none' }, [
+      'rewritten-keys',
+    ]);
+    expect(findings).toMatchObject([{ severity }]);
+  },
+);
+
+test('followers do not count as connected if all members send heartbeats rarely', () => {
+  const slow = all({ commandLine: ['--raft-read-timeout=20s'] });
+  expect(diagnose({ ...healthy, ...slow }, ['peer-address'])).toMatchObject({
+    passed: [],
+    unseen: [{ what: expect.stringContaining('the connection between') }],
+  });
+});

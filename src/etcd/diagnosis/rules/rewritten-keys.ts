@@ -10,7 +10,11 @@ export const rewrittenKeys: Rule = (state) => {
   const isNewest = compactTo === 'none' || compactTo < revision;
   const which = isNewest ? 'the newest transaction' : `the transaction of revision ${rewrittenAt}`;
   // Only a periodic compaction is known to reach the newest revision.
-  const isSure = isNewest && retentionOf(state) > 0 && !mayHideRetention(state);
+  const retentionMs = 1000 * retentionOf(state);
+  // A member first compacts one retention after its start.
+  const tomorrowMs = Date.parse(state.takenAt ?? '') + 86_400_000;
+  const isFar = members.every(({ startedAtMs = 0 }) => startedAtMs + retentionMs > tomorrowMs);
+  const isSure = isNewest && retentionMs > 0 && !isFar && !mayHideRetention(state);
   const problem: Problem = {
     severity: isSure ? 'failure' : 'warning',
     why: `${which} deleted and rewrote the same keys, and compacting to its revision would lose them (https://github.com/etcd-io/etcd/issues/22376). A periodic compaction goes to the revision that was the newest one retention ago`,
