@@ -171,9 +171,10 @@ export function startProbe(
   const loops = members.flatMap((member) => {
     const key = `${probePrefix}${member.name}`;
     return [
+      // First, so that it gets a stream of a connection that is still being opened.
+      loop(member, () => ({ kind: 'range', key, serializable: true })),
       loop(member, (round) => ({ kind: 'put', key, value: `${key}#${nextProbeClient}.${round}` })),
       loop(member, () => ({ kind: 'range', key })),
-      loop(member, () => ({ kind: 'range', key, serializable: true })),
     ];
   });
   return {

@@ -18,10 +18,18 @@ test('a serializable read reaches an isolated member that allows only two stream
     { maxConcurrentStreams: 2 },
   );
   await using client = openClient({ member: 'm1', address: etcd.address });
-  await client.perform({ kind: 'range', key: 'a', serializable: true }, { deadlineMs: 10_000 });
-  const first = Promise.withResolvers<object>();
-  await using _ = startProbe([{ name: 'm1', client } as Member], () => 0, first.resolve);
-  const operation = await first.promise;
+  const answers: object[] = [];
+  const twice = Promise.withResolvers<void>();
+  await using _ = startProbe(
+    [{ name: 'm1', client } as Member],
+    () => 0,
+    (operation) => {
+      if (answers.push(operation) === 2) twice.resolve();
+    },
+  );
+  await twice.promise;
   reconnected.resolve({ code: 14, details: 'etcdserver: leader changed' });
-  expect(operation).toMatchObject({ request: { serializable: true }, outcome: { status: 'ok' } });
+  // The first opens the connection, and the second finds it full.
+  const answered = { request: { serializable: true }, outcome: { status: 'ok' } };
+  expect(answers.slice(0, 2)).toMatchObject([answered, answered]);
 });
