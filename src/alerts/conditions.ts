@@ -1,5 +1,5 @@
 import type { Rule, RuleTest } from './judge-rule.ts';
-import { partsOf } from './promql.ts';
+import { type Node, nodes, parse, partsOf } from './promql.ts';
 
 type Values = Pick<RuleTest, 'values' | 'asked'>;
 
@@ -22,18 +22,33 @@ export function unmetIn(
 
 const started = 'process_start_time_seconds';
 
+const ofCalendar = /^(?:Minute|Hour|DayOf\w+|DaysInMonth|Month|Year)$/;
+
 /** Why a rule that fired may be silent at another time. */
 export function timeLimitIn({ expr }: Pick<Rule, 'expr'>): string | undefined {
-  const bare = expr.replaceAll(/"(?:[^"\\]|\\.)*"|#.*/g, '');
-  if (/\b(?:hour|minute|day_of_\w+|month|year)\s*\(/.test(bare))
+  const all = nodes(parse(expr));
+  const textOf = (node: Node | null): string => (node ? expr.slice(node.from, node.to) : '');
+  const hasTime = (node: Node | null): boolean => textOf(node).includes('time()');
+  // `parse` puts a function of the calendar in place of `holt_winters`.
+  const isOfCalendar = (node: Node): boolean =>
+    (ofCalendar.test(node.name) && textOf(node) !== 'holt_winters') ||
+    (node.getChild('Mod') !== null && hasTime(node.firstChild));
+  if (all.some(isOfCalendar))
     return 'it depends on the time or the date, and drill tested only one';
-  const asksForYouth = partsOf(expr).some(({ kind, expr: value, operator = '', limit = '' }) => {
-    if (kind !== 'value' || !/^[<>]/.test(operator)) return false;
-    if (![started, 'time()'].every((word) => `${value} ${limit}`.includes(word))) return false;
-    const isYoung = value.includes('time()') === operator.startsWith('<');
-    return isYoung !== /\bunless\b/i.test(expr.slice(0, expr.indexOf(value)));
-  });
-  return asksForYouth && /\b(?:and|unless)\b/i.test(bare)
+  const asksForYouth = (node: Node): boolean => {
+    const isLess = (node.getChild('Lss') ?? node.getChild('Lte')) !== null;
+    const isComparison = isLess || (node.getChild('Gtr') ?? node.getChild('Gte')) !== null;
+    if (!isComparison || !hasTime(node) || !textOf(node).includes(started)) return false;
+    const isAge = textOf(node).indexOf('time()') < textOf(node).indexOf(started);
+    return (isAge === isLess) !== isNegated(node);
+  };
+  return all.some(asksForYouth) && all.some(({ name }) => name === 'And' || name === 'Unless')
     ? 'it asks for a member that started recently, so it may be silent on an older cluster'
     : undefined;
+}
+
+/** Whether it is to the right of an odd number of `unless`. */
+function isNegated({ parent, from }: Node): boolean {
+  if (parent === null) return false;
+  return from > (parent.getChild('Unless')?.from ?? Infinity) !== isNegated(parent);
 }

@@ -20,6 +20,12 @@ test.each([
   [`up == 0 and ${age} > 60`, /^$/],
   [`up == 0 unless ${age} < 60`, /^$/],
   [`${age} < 300`, /^$/],
+  [`(up == 0 unless a == 1) and ${age} < 1800`, /older cluster/],
+  [`# unless it is new\n(up == 0 unless a == 1) and ${age} > 60`, /^$/],
+  ['up == 0 and process_start_time_seconds - time() > -1800', /older cluster/],
+  ['up == 0 and on() vector(time()) % 86400 > 28800', /time or the date/],
+  ['up == 0 and on() day_of_week() < 6', /time or the date/],
+  ['holt_winters(a[5m], 0.5, 0.5) > 1', /^$/],
   ['up == 0 and on() hour() >= 8', /time or the date/],
   ['up{job="hour("} == 0', /^$/],
 ])('%s at another time', (expr, why) => {

@@ -27,7 +27,10 @@ test('a run that ended before the alerts could clear, or without Prometheus, is 
   expect(found(told)).toEqual([]);
   expect(found(told, clear)).toEqual([]);
   expect(found(told, clear, cleared)).toEqual([]);
-  expect(found(told, clear, cleared, value)).toHaveLength(1);
+  const empty: JournalEvent = { ...value, data: { expr: 'down', points: [] } };
+  expect(found(told, clear, cleared, value, empty)).toMatchObject([
+    { asked: new Set(['up', 'down']) },
+  ]);
   const alert = (t: number, state: string): JournalEvent => ({
     type: 'observation',
     t,
