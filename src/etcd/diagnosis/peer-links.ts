@@ -1,7 +1,7 @@
 import minorOf from 'semver/functions/minor.js';
 import { effectOf } from '../../facts/quorum.ts';
 import { wasSilent } from './compare-members.ts';
-import { settingOf } from './retention.ts';
+import { goSeconds, settingOf } from './retention.ts';
 import type { ClusterState, MemberState } from './state.ts';
 
 /** The connections between two members, whose names are `ends`. */
@@ -17,14 +17,14 @@ export const peerLinks = (members: readonly MemberState[], all = members): PeerL
     members.slice(index + 1).map((other): PeerLink => {
       const told = [reachesFrom(one, other, all), reachesFrom(other, one, all)];
       const hasLeader = one.isLeader === true || other.isLeader === true;
-      // A follower knows only the sum of the heartbeats that it gets, and expects from each member as many as it sends.
-      const paces = new Set(members.map((each) => settingOf(each, 'raft-read-timeout') ?? '5s'));
+      // A follower expects from each member as many heartbeats as it sends. Longer timeouts make them rare; etcd raises shorter ones.
+      const isUsual = members.every(
+        (each) => goSeconds(settingOf(each, 'raft-read-timeout') ?? '') <= 5,
+      );
       // Those that a former leader did not send while it was away look like those of a follower.
       const wasAway = all.some(
         (each) => each !== one && each !== other && (each.hasRestarted === true || hasHung(each)),
       );
-      // With a longer timeout, heartbeats are too rare to count.
-      const isUsual = paces.size === 1 && paces.has('5s');
       const isCounted = isUsual && !wasAway;
       const isCut = (hasLeader || isCounted) && told.every((each) => each === false);
       const isHeard = hasLeader || (isUsual && !areMixed(members));

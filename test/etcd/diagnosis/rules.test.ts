@@ -4614,7 +4614,12 @@ test.each([
   '%d days after a start, a compaction of rewritten keys after 30 days is a %s',
   (days, severity) => {
     const settings = { 'auto-compaction-retention': '720h' };
-    const started = all({ settings, startedAtMs: Date.parse(takenAt) - days * 86_400_000 });
+    const members = healthy.members.map((each) => ({
+      ...each,
+      settings,
+      startedAtMs: Date.parse(takenAt) - (each.name === 'm2' ? 0 : days * 86_400_000),
+    }));
+    const started = { members };
     const { findings } = diagnose({ ...healthy, ...started, compactTo: 'none' }, [
       'rewritten-keys',
     ]);
@@ -4628,4 +4633,19 @@ test('followers do not count as connected if all members send heartbeats rarely'
     passed: [],
     unseen: [{ what: expect.stringContaining('the connection between') }],
   });
+});
+
+test.each(['3s', '5000ms'])('a read timeout of %s is the usual one', (timeout) => {
+  const usual = m2({ commandLine: [`--raft-read-timeout=${timeout}`] });
+  expect(diagnose({ ...healthy, ...usual }, ['peer-address']).passed).toHaveLength(1);
+});
+
+test('a cut to the leader is not blamed on a timeout', () => {
+  const members = cutFollowers.members!.map((each) => ({
+    ...each,
+    settings: undefined,
+    isLeader: each.name === 'm2',
+  }));
+  const { findings } = diagnose({ ...healthy, members }, ['peer-address']);
+  expect(findings).toMatchObject([{ remedy: expect.stringMatching(/m2 and m3\.?$/) }]);
 });

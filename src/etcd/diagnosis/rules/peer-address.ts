@@ -70,7 +70,9 @@ function cutOff(state: ClusterState, { ends }: PeerLink): Problem {
   const needed = bridges(state);
   const end = needed.length === 0 ? '' : `: if ${list(needed)} fails, nobody can write`;
   // Followers see only the sum of their heartbeats, so the fewer ones of a third member look the same.
-  const mayBeSlower = state.members.some(({ name, settings }) => !settings && !ends.includes(name));
+  const mayBeSlower =
+    state.members.every(({ name, isLeader }) => !isLeader || !ends.includes(name)) &&
+    state.members.some(({ name, settings }) => !settings && !ends.includes(name));
   const otherwise = mayBeSlower
     ? '. If these are fine, another member may have a longer `--raft-read-timeout` in a variable or file: `--on` checks this'
     : '';
