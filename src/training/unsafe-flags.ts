@@ -1,11 +1,15 @@
 import { isSwitchedOn } from '../etcd/is-switched-on.ts';
 import { flagValues } from './next-start.ts';
 
+/** That of `writes-refused`. The orders fill it within hours. */
+export const leastQuotaBytes = 20 * 1024 ** 2;
+
 /** What a member gives up that works only because its flags switch off a protection. */
 export function unsafeFlags(name: string, words: readonly string[], hadTls: boolean): string[] {
   const flags = flagValues(words);
   const has = (flag: string): boolean => Boolean(flags.get(flag));
   const isOn = (flag: string): boolean => isSwitchedOn(flags.get(flag));
+  const quota = Number(flags.get('quota-backend-bytes'));
   const asksClients = has('trusted-ca-file') || isOn('client-cert-auth');
   const plain = (flag: string, danger: string): string[] =>
     (hadTls
@@ -23,6 +27,9 @@ export function unsafeFlags(name: string, words: readonly string[], hadTls: bool
     ...(isSwitchedOn(flags.get('enable-grpc-gateway') ?? 'true')
       ? plain('listen-client-http-urls', 'Anybody can read and write')
       : []),
+    quota > 0 &&
+      quota < leastQuotaBytes &&
+      `It will break again: the orders soon fill the quota of ${name}`,
     isOn('unsafe-no-fsync') &&
       `A power cut can destroy the data of ${name}: it runs with \`--unsafe-no-fsync\``,
     has('peer-cert-file') &&

@@ -288,6 +288,9 @@ test.each([
     ['A power cut can destroy the data of m3: it runs with `--unsafe-no-fsync`'],
   ],
   ['--unsafe-no-fsync=false', []],
+  ['--quota-backend-bytes=262144', ['It will break again: the orders soon fill the quota of m3']],
+  ['--quota-backend-bytes=20971520', []],
+  ['--quota-backend-bytes=-1', []],
 ])('judges a member that runs with %s', (flag, expected) => {
   const running = { ...settings, flags: [...listeners, flag] };
   const nextStart = { now: running, next: running, keepsData: true, fileProblems: [] };

@@ -5,8 +5,8 @@ import { type Exercise, compactNow, reclaimSpace } from '../exercise.ts';
 import { settingsFor } from '../member-settings.ts';
 import { flagValues } from '../next-start.ts';
 import type { Written } from '../traffic.ts';
+import { leastQuotaBytes as quotaBytes } from '../unsafe-flags.ts';
 
-const quotaBytes = 20 * 1024 ** 2;
 const sessionBytes = 64 * 1024;
 const sessions = 20;
 /** Of the quota. */
