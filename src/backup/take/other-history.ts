@@ -64,15 +64,21 @@ export async function hadOtherWrites(
   using file = openSnapshotFile(path);
   const last = revisions(file).filter(({ isNewest }) => isNewest);
   for (const { kv, isTombstone, revision: writtenAt } of last.take(compared.saved)) {
-    // A key cannot be deleted in a cluster that did not have it.
+    // A key cannot be deleted in a cluster that did not have it, unless the same transaction wrote it.
     const isLacking = () => liveRecordOf(kv, writtenAt - 1).then((live) => !live, ifCompacted);
-    if (isTombstone && (await isLacking())) return true;
+    if (isTombstone && (await isLacking()) && !wasPutAt(file, kv.key, writtenAt)) return true;
     const live = await liveRecordOf(kv);
     if (live !== undefined && (isTombstone || live !== recordOf(kv))) return true;
   }
   const [newest] = liveKeys(file);
   return newest !== undefined && (await liveRecordOf(newest)) !== recordOf(newest);
 }
+
+const wasPutAt = (file: SnapshotFile, key: Buffer, at: number): boolean =>
+  revisions(file).find(
+    ({ revision, isTombstone, kv }) =>
+      revision < at || (revision === at && !isTombstone && kv.key.equals(key)),
+  )?.revision === at;
 
 function ifCompacted(error: unknown): undefined {
   if (!messageOf(error).includes('has been compacted')) throw error;
