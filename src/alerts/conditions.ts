@@ -1,5 +1,5 @@
 import type { Rule, RuleTest } from './judge-rule.ts';
-import { type Node, nodes, parse, partsOf } from './promql.ts';
+import { comparisons, type Node, nodes, parse, partsOf, selectorsIn } from './promql.ts';
 
 type Values = Pick<RuleTest, 'values' | 'asked'>;
 
@@ -32,7 +32,10 @@ export function timeLimitIn({ expr }: Pick<Rule, 'expr'>): string | undefined {
   // `parse` puts a function of the calendar in place of `holt_winters`.
   const isOfCalendar = (node: Node): boolean =>
     (ofCalendar.test(node.name) && textOf(node) !== 'holt_winters') ||
-    (node.getChild('Mod') !== null && hasTime(node.firstChild));
+    (node.getChild('Mod') !== null && /\btime(?:stamp)?\s*\(/.test(textOf(node.firstChild))) ||
+    (comparisons.some((name) => node.getChild(name)) &&
+      hasTime(node) &&
+      selectorsIn(node).length === 0);
   if (all.some(isOfCalendar))
     return 'it depends on the time or the date, and drill tested only one';
   const asksForYouth = (node: Node): boolean => {
