@@ -4628,8 +4628,8 @@ test.each([
 );
 
 test('followers do not count as connected if all members send heartbeats rarely', () => {
-  const slow = all({ commandLine: ['--raft-read-timeout=20s'] });
-  expect(diagnose({ ...healthy, ...slow }, ['peer-address'])).toMatchObject({
+  const rare = all({ commandLine: ['--raft-read-timeout=20s'] });
+  expect(diagnose({ ...healthy, ...rare }, ['peer-address'])).toMatchObject({
     passed: [],
     unseen: [{ what: expect.stringContaining('the connection between') }],
   });
