@@ -525,6 +525,7 @@ test.each([
   [{ commandLine: ['--log-level=warn'] }, '3.6.17', 0],
   [{ commandLine: ['--feature-gates=LeaseCheckpoint=true, PriorityRequest=false'] }, '3.6.17', 1],
   [{ commandLine: ['--feature-gates=FastLeaseKeepAlive=false'] }, '3.6.17', 1],
+  [{ commandLine: ['--feature-gates= FastLeaseKeepAlive = false'] }, '3.6.17', 1],
   [{ commandLine: ['--feature-gates=FastLeaseKeepAlive=false'] }, '3.7.4', 0],
   [{ commandLine: ['--feature-gates=LeaseCheckpoint=true'] }, '3.6.17', 0],
   [{ commandLine: ['--feature-gates=AllAlpha=true'], flags: ['--feature-gates'] }, '3.5.36', 1],

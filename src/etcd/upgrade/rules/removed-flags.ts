@@ -112,7 +112,8 @@ function flagsOf(
   );
   return [...new Set([...others, ...valued])].flatMap((flag) => {
     const list = [gates, tokens].find((each) => flag.startsWith(each));
-    return list ? flag.replaceAll(/\s*,\s*/g, `,${list}`).split(',') : flag;
+    const trimmed = list === gates ? flag.replaceAll(/\s*=\s*/g, '=') : flag;
+    return list ? trimmed.replaceAll(/\s*,\s*/g, `,${list}`).split(',') : flag;
   });
 }
 
