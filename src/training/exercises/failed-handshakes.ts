@@ -1,7 +1,11 @@
+import type { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Session } from '../../cluster/session.ts';
 import { accessFolder } from '../../cluster/tls-flags.ts';
+import { isForClientsOnly } from '../../etcd/diagnosis/certificate-fields.ts';
+import { certificatePath } from '../../etcd/diagnosis/certificate-path.ts';
+import { certificatesIn, isForServersOnly } from '../../etcd/explain-silence.ts';
 import { quoted } from '../../lib/advice.ts';
 import { type Exercise, restoreAll } from '../exercise.ts';
 import { seenFromShell } from '../member-paths.ts';
@@ -10,7 +14,7 @@ import { flagValues } from '../next-start.ts';
 
 const hourMs = 3_600_000;
 /** Less than the 30 days of a certificate that openssl issues without `-days`. */
-const soonSeconds = 28 * 24 * 3600;
+const soonMs = 28 * 24 * hourMs;
 
 const renewAll = `
 for m in m1 m2 m3; do
@@ -155,26 +159,35 @@ done
 
 /**
  * Whether all members trust each other's certificates for four more weeks, also as clients of their peers. etcd reads the
- * authorities only when it starts. It does not start if their file also has a key, which openssl would skip.
+ * authorities only when it starts. It does not start if their file also has a key.
  */
 async function staysValid(shell: Session): Promise<boolean> {
-  const later = `-attime $(($(date +%s) + ${soonSeconds}))`;
-  const verify = async (purpose: string, authority: string, ...own: string[]): Promise<string> =>
-    `for by in ${await filesOf(shell, [authority], `${accessFolder}/ca.pem`)}; do
-  ! grep '^-*BEGIN' "$by" | grep -qv 'BEGIN CERTIFICATE-' || exit 1
-  for own in ${await filesOf(shell, own)}; do
-    openssl verify ${later} -purpose ${purpose} -CAfile "$by" -untrusted "$own" "$own" || exit 1
-  done
-done`;
-  const checks = [
-    await verify('sslserver', 'trusted-ca-file', 'cert-file'),
-    await verify('sslserver', 'peer-trusted-ca-file', 'peer-cert-file'),
-    await verify('sslclient', 'peer-trusted-ca-file', 'peer-client-cert-file', 'peer-cert-file'),
-  ];
-  const found = await shell.must(
-    `( ${checks.join('\n')} ) >/dev/null 2>&1 && echo valid || echo invalid`,
+  const uses = [
+    [isForClientsOnly, 'trusted-ca-file', ['cert-file']],
+    [isForClientsOnly, 'peer-trusted-ca-file', ['peer-cert-file']],
+    [isForServersOnly, 'peer-trusted-ca-file', ['peer-client-cert-file', 'peer-cert-file']],
+  ] as const;
+  for (const [isUnfit, authority, own] of uses) {
+    const chains = await textsOf(shell, own);
+    for (const trusted of await textsOf(shell, [authority], `${accessFolder}/ca.pem`))
+      if (!chains.every((chain) => isAccepted(chain, trusted, isUnfit))) return false;
+  }
+  return true;
+}
+
+/** By the rules of Go, which differ from those of openssl. Exported for its test. */
+export function isAccepted(
+  chain: string,
+  trusted: string,
+  isUnfit: (each: X509Certificate) => boolean,
+): boolean {
+  if (/^-*BEGIN(?! CERTIFICATE-)/m.test(trusted)) return false;
+  const { verified, isSigned, flaw } = certificatePath(
+    certificatesIn(chain),
+    certificatesIn(trusted),
   );
-  return found.trim() === 'valid';
+  const lasts = ({ validToDate }: X509Certificate) => validToDate.getTime() > Date.now() + soonMs;
+  return isSigned && flaw === undefined && verified.every((each) => lasts(each) && !isUnfit(each));
 }
 
 /**
@@ -255,8 +268,16 @@ async function fileOf(
   return file && quoted((await seenFromShell(shell, name, file)) ?? '/dev/null');
 }
 
-/** The same for all members. */
-async function filesOf(shell: Session, flags: readonly string[], usual?: string): Promise<string> {
-  const files = await Promise.all(names.map((name) => fileOf(shell, name, flags, usual)));
-  return files.filter(Boolean).join(' ');
+/** What these files of all members contain; empty if one cannot be read. */
+async function textsOf(
+  shell: Session,
+  flags: readonly string[],
+  usual?: string,
+): Promise<string[]> {
+  const texts: string[] = [];
+  for (const name of names) {
+    const file = await fileOf(shell, name, flags, usual);
+    if (file) texts.push((await shell.run(`cat ${file}`)).stdout);
+  }
+  return texts;
 }

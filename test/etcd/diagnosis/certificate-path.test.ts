@@ -8,6 +8,7 @@ import { createServer } from 'node:tls';
 import { expect, test } from 'vitest';
 import { certificatePath } from '../../../src/etcd/diagnosis/certificate-path.ts';
 import { readCertificates } from '../../../src/etcd/diagnosis/read-certificates.ts';
+import { isAccepted } from '../../../src/training/exercises/failed-handshakes.ts';
 import { temporaryFolder, written } from '../../fixtures/snapshots.ts';
 
 const keys = {
@@ -89,4 +90,21 @@ test('a signature that Go does not know is a flaw, whichever authority clients t
   const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
   const [found] = await readCertificates([{ member: 'm1', address, tls: {} }]);
   expect(found?.chainFlaw).toContain('signature');
+});
+
+test.each([
+  ['-config printable -days 900 -set_serial 5', '', true],
+  ['-config printable -days 27', '', false],
+  ['-days 900', '', false],
+  ['-config printable -days 900', '-----BEGIN PRIVATE KEY-----', false],
+])('in training, an authority renewed with %s and %j is accepted: %s', (flags, more, is) => {
+  using folder = temporaryFolder();
+  const issue = issuer(folder.path, 'ec');
+  issue('ca', '-config printable');
+  const own = issue('own', '-addext authorityKeyIdentifier=issuer:always').toString();
+  const trusted = `${issue('ca', flags).toString()}${more}`;
+  expect([false, true].map((isUnfit) => isAccepted(own, trusted, () => isUnfit))).toEqual([
+    is,
+    false,
+  ]);
 });
