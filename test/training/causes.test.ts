@@ -1,4 +1,3 @@
-import { execFileSync } from 'node:child_process';
 import { expect, test } from 'vitest';
 import { createAuthority } from '../../src/cluster/pods/authority.ts';
 import { tlsFlags } from '../../src/cluster/tls-flags.ts';
@@ -7,9 +6,23 @@ import type { Scene } from '../../src/training/exercise.ts';
 import { exerciseOf } from '../../src/training/exercises.ts';
 import { missingWrites } from '../../src/training/missing-writes.ts';
 import { certificateByIntermediate } from '../fixtures/intermediate-authority.ts';
-import { temporaryFolder, written as saved } from '../fixtures/snapshots.ts';
 
 const nothing = (): string => '';
+
+const root = await createAuthority('root');
+
+/** With an intermediate authority that ends after these days. */
+async function chainFor(days: number): Promise<string> {
+  const endsAt = new Date(Date.now() + days * 86_400_000);
+  const { cert, intermediate } = await certificateByIntermediate(root, endsAt);
+  return Buffer.concat([cert, intermediate]).toString();
+}
+
+const [lasting, expired] = [await chainFor(365), await chainFor(-1)];
+
+/** Answers `cat` with the root, or with the chain of a member. */
+const showing = (chain: string) => (command: string) =>
+  command.includes('/ca.pem') ? root.ca.toString() : command.includes('/new.pem') ? lasting : chain;
 
 /** Every member has these flags, and `answerTo` answers all other commands. */
 function sceneWith(
@@ -32,7 +45,8 @@ function sceneWith(
         : answerTo(command);
   const run = async (command: string) => {
     const stderr = command.startsWith('etcdctl') ? etcdctlError : '';
-    return { code: stderr === '' ? 0 : 1, stdout: '', stderr };
+    const stdout = command.startsWith('cat ') ? answerTo(command) : '';
+    return { code: stderr === '' ? 0 : 1, stdout, stderr };
   };
   const cluster = {
     members,
@@ -71,9 +85,7 @@ test.for<[string[], boolean]>([
   [['--cert-file=/access/new.pem'], true],
   [['--cert-file=/access/new.pem', '--peer-cert-file=/access/new.pem'], false],
 ])('with %j, the cause of failed-handshakes remains: %j', async ([flags, remains]) => {
-  const scene = sceneWith([...tlsFlags, ...flags], (command) =>
-    command.includes('/tls/member.pem') ? 'invalid' : 'valid',
-  );
+  const scene = sceneWith([...tlsFlags, ...flags], showing(expired));
   const { causeRemains } = await exerciseOf('failed-handshakes').break(scene);
   expect(await causeRemains?.()).toBe(remains);
 });
@@ -82,9 +94,9 @@ test.for<[number, boolean]>([
   [1, true],
   [30, false], // the default of openssl
 ])('with certificates for %j days, the cause remains: %j', async ([days, remains]) => {
-  const scene = sceneWith(tlsFlags, (command) =>
-    Number(/-attime .* \+ (\d+)/.exec(command)?.[1]) < days * 86_400 ? 'valid' : 'invalid',
-  );
+  const validity = { notBefore: new Date(0), notAfter: new Date(Date.now() + days * 86_400_000) };
+  const { cert } = await root.issue({ commonName: 'm1', validity });
+  const scene = sceneWith(tlsFlags, showing(cert.toString()));
   const { causeRemains } = await exerciseOf('failed-handshakes').break(scene);
   expect(await causeRemains?.()).toBe(remains);
 });
@@ -93,17 +105,7 @@ test.for<[number, boolean]>([
   [365, false],
   [7, true],
 ])('with an intermediate authority for %j days, the cause remains: %j', async ([days, remains]) => {
-  const root = await createAuthority('root');
-  const endsAt = new Date(Date.now() + days * 86_400_000);
-  const { cert, intermediate } = await certificateByIntermediate(root, endsAt);
-  using folder = temporaryFolder();
-  saved(folder.path, root.ca, 'ca.pem');
-  saved(folder.path, Buffer.concat([cert, intermediate]), 'member.pem');
-  const verify = (script: string) =>
-    execFileSync('sh', ['-c', script.replaceAll(/\/members\/m\d\/tls/g, folder.path)]).toString();
-  const scene = sceneWith(tlsFlags, (command) =>
-    command.includes('openssl verify') ? verify(command) : '',
-  );
+  const scene = sceneWith(tlsFlags, showing(await chainFor(days)));
   const { causeRemains } = await exerciseOf('failed-handshakes').break(scene);
   expect(await causeRemains?.()).toBe(remains);
 });
@@ -115,13 +117,13 @@ test.for<[string, boolean | 'unknown']>([
   ],
   ['connect: connection refused', 'unknown'],
 ])('if a new client gets %j, the cause remains: %j', async ([error, remains]) => {
-  const scene = sceneWith(tlsFlags, () => 'valid', error);
+  const scene = sceneWith(tlsFlags, showing(lasting), error);
   const { causeRemains } = await exerciseOf('failed-handshakes').break(scene);
   expect(await causeRemains?.().catch(() => 'unknown')).toBe(remains);
 });
 
 test('the cause of failed-handshakes remains while a member cannot connect to another', async () => {
-  const scene = sceneWith(tlsFlags, () => 'valid', '', 1);
+  const scene = sceneWith(tlsFlags, showing(lasting), '', 1);
   const { causeRemains } = await exerciseOf('failed-handshakes').break(scene);
   expect(await causeRemains?.()).toBe(true);
 });
