@@ -52,6 +52,7 @@ export async function openSession(
   container: Docker.Container,
   name: string,
   log?: Logger,
+  withinMs?: number,
 ): Promise<Session> {
   const exec = await container.exec({
     Cmd: ['sh'],
@@ -75,11 +76,16 @@ export async function openSession(
     ended,
     end: () => stream.destroy(),
   };
-  return openShell(shell, name, log);
+  return openShell(shell, name, log, withinMs);
 }
 
 /** Waits until a shell answers; `name` is for messages. */
-export async function openShell(shell: Shell, name: string, log?: Logger): Promise<Session> {
+export async function openShell(
+  shell: Shell,
+  name: string,
+  log?: Logger,
+  withinMs = startsWithinMs,
+): Promise<Session> {
   const stdout = new MarkedOutput();
   const stderr = new MarkedOutput();
   shell.connect(stdout.sink, stderr.sink);
@@ -140,7 +146,7 @@ export async function openShell(shell: Shell, name: string, log?: Logger): Promi
   };
 
   // Waits for the shell here, because on a busy host its start may take longer than a command's deadline.
-  await runNext('true', startsWithinMs);
+  await runNext('true', withinMs);
   const session: Session = {
     run,
     async must(script, deadlineMs) {

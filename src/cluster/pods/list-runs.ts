@@ -48,9 +48,13 @@ export async function listRuns(engine: Engine): Promise<RunOnEngine[]> {
   );
 }
 
+/** Docker may never close a shell whose container is removed while it starts. */
+const opensWithinMs = 30_000;
+
 async function readLease(engine: Engine, helper: string): Promise<RunOnEngine['state'] | 'none'> {
   try {
-    await using session = await openSession(engine.docker.getContainer(helper), 'the helper');
+    const container = engine.docker.getContainer(helper);
+    await using session = await openSession(container, 'the helper', undefined, opensWithinMs);
     const [age = '', kept] = (await session.must(leaseAge)).trim().split('\n');
     if (Number(age) < leaseTtlS) return 'alive';
     return kept === 'kept' ? 'kept' : 'dead';
