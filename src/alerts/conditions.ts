@@ -3,7 +3,7 @@ import { comparisons, type Node, nodes, parse, partsOf, selectorsIn } from './pr
 
 type Values = Pick<RuleTest, 'values' | 'asked'>;
 
-/** What is to be said of the operands of `and` and `or` that had no value in any test, although others had. */
+/** Reports the operands of `and` and `or` that had no value in any test, although others had one. */
 export function unmetIn(
   { expr }: Pick<Rule, 'expr'>,
   tests: readonly Values[],

@@ -170,6 +170,18 @@ describe('each check', () => {
     ],
     [
       'members-agree',
+      'violated',
+      rehearsedRun({
+        snapshot: { ...rehearsal.snapshot, keys: 0, compactRevision: 0 },
+        restored: {
+          ...restored,
+          members: [{ ...first, hash: { kind: 'found', value: 78 } }, ...others],
+        },
+      }),
+      'HashKV differs at revision 500: 78 on m1; 77 on m2, m3',
+    ],
+    [
+      'members-agree',
       'inconclusive',
       runWith({ members: [{ ...first, hash: { kind: 'unknown', reason: 'no answer' } }] }),
       'm1 returned no hash: no answer',

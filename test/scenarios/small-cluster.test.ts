@@ -86,3 +86,13 @@ test.each([
   await expect(loaded?.scenario.timeline(stage as never)).rejects.toThrow('far enough');
   expect(triggers).toEqual(expected);
 });
+
+test('`backup` runs on two members if it verifies nothing', async () => {
+  const [loaded] = await loadScenarios(['backup']);
+  const stage = {
+    cluster: { members: ['m1', 'm2'] },
+    parameters: { change: 'move', verify: false },
+    step: () => Promise.reject(new Error('far enough')),
+  };
+  await expect(loaded?.scenario.timeline(stage as never)).rejects.toThrow('far enough');
+});

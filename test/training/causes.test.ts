@@ -218,3 +218,12 @@ async function remainsFull(flags: string[], { compactedTo = 0, inUse = 20 << 20,
   } as unknown as Scene);
   return causeRemains?.();
 }
+
+test('the cause of failed-handshakes remains if members trust another authority', async () => {
+  const other = await createAuthority('root');
+  const scene = sceneWith(tlsFlags, (command) =>
+    command.includes('/ca.pem') ? other.ca.toString() : showing(lasting)(command),
+  );
+  const { causeRemains } = await exerciseOf('failed-handshakes').break(scene);
+  expect(await causeRemains?.()).toBe(true);
+});

@@ -4591,7 +4591,7 @@ test.each(['1m30s', '90000ms', '90000000us', '90000000µs', '90000000000ns'])(
   },
 );
 
-test('nobody can compare the values of a keyspace that is being emptied', () => {
+test('values are not compared while etcd compacts an empty keyspace', () => {
   const hashedWith = (more: object) =>
     whyUnhashable({ ...healthy, ...all({ differsFrom: [], ...more }) });
   expect(hashedWith(emptied)).toContain('without any key');

@@ -284,3 +284,16 @@ test.each([
   const { activity } = await watchMember({ member: 'm1', address }, 100);
   expect([activity?.defragmentations, activity?.defragmentedMs]).toEqual([1, ms]);
 });
+
+test('gives a defragmentation time to end after the watch', async () => {
+  let readings = 0;
+  let endsMs = Infinity;
+  await using server = createServer((_, answer) => {
+    if (++readings === 2) endsMs = performance.now() + 500;
+    answer.end(`etcd_disk_defrag_inflight ${Number(readings > 1 && performance.now() < endsMs)}\n`);
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const { activity } = await watchMember({ member: 'm1', address }, 100);
+  expect(activity).toHaveProperty('defragmentedMs');
+});

@@ -9,11 +9,11 @@ export const rewrittenKeys: Rule = (state) => {
   if (compactTo === undefined) return { unseen: 'the newest transactions' };
   const isNewest = compactTo === 'none' || compactTo < revision;
   const which = isNewest ? 'the newest transaction' : `the transaction of revision ${rewrittenAt}`;
-  // Only a periodic compaction is known to reach the newest revision.
   const retentionMs = 1000 * retentionOf(state);
   // A member first compacts one retention after its start.
   const tomorrowMs = Date.parse(state.takenAt ?? '') + 86_400_000;
   const isFar = members.every(({ startedAtMs = 0 }) => startedAtMs + retentionMs > tomorrowMs);
+  // Only a periodic compaction is known to reach the newest revision.
   const isSure = isNewest && retentionMs > 0 && !isFar && !mayHideRetention(state);
   const problem: Problem = {
     severity: isSure ? 'failure' : 'warning',
