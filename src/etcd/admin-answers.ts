@@ -9,7 +9,10 @@ import {
 
 export type MemberStatus = ReturnType<typeof statusOf>;
 export type MemberInfo = ReturnType<typeof memberOf>;
-export type HashKv = ReturnType<typeof hashKvOf>;
+export type HashKv = ReturnType<typeof hashKvOf> & {
+  /** The newest revision had to be named, so etcd may have answered with the hash of a compaction. */
+  readonly mayBeRepeated?: true;
+};
 
 export interface Alarm {
   readonly memberId: string;

@@ -2,6 +2,7 @@ import {
   type Alarm,
   alarmOf,
   fromHex,
+  type HashKv,
   hashKvOf,
   type MemberInfo,
   memberOf,
@@ -61,14 +62,14 @@ export function openAdmin(client: EtcdClient) {
       await rpc(client, method.moveLeader, { targetID: fromHex(to) }, deadlineMs);
     },
     /** Hash of the keyspace up to `revision`; default: the current one. */
-    async hashKv(revision = 0, deadlineMs = proposalMs) {
+    async hashKv(revision = 0, deadlineMs = proposalMs): Promise<HashKv> {
       const ask = async (at: number) =>
         hashKvOf(await rpc(client, method.hashKV, { revision: BigInt(at) }, deadlineMs));
       const hashed = await ask(revision);
       // After `etcdctl compact 0`, etcd answers for 0 with the hash of that compaction.
       const mayBeOld =
         revision === 0 && hashed.hash === hashOfNothing && hashed.compactRevision < 0;
-      return mayBeOld ? await ask(hashed.revision) : hashed;
+      return mayBeOld ? { ...(await ask(hashed.revision)), mayBeRepeated: true } : hashed;
     },
     /** By the index of the member, which still has the keys that a faulty compaction removed. */
     async countKeys(revision: number): Promise<number> {

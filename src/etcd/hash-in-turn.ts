@@ -1,5 +1,6 @@
 import { messageOf } from '../lib/errors.ts';
 import type { openAdmin } from './admin.ts';
+import { hashData } from './hash-data.ts';
 
 /** The data of one member. All are absent if it does not answer. */
 export interface HashedMember {
@@ -70,10 +71,7 @@ export async function differByLeftovers(
 
 async function hashAt(admin: Admin, revision: number): Promise<HashedMember> {
   try {
-    const named = await admin.hashKv(revision, hashesWithinMs);
-    // For the revision of a compaction, etcd repeats the hash of that time. For 0, the newest, it reads its data.
-    const newest = named.revision === revision ? await admin.hashKv(0, hashesWithinMs) : named;
-    const { hash, compactRevision } = newest.revision === revision ? newest : named;
+    const { hash, compactRevision } = await hashData(admin, revision, hashesWithinMs);
     return { hash, compactRevision, hashRevision: revision };
   } catch (error) {
     return { notHashed: messageOf(error) };

@@ -1,9 +1,10 @@
 import { setTimeout } from 'node:timers/promises';
-import { DrillError, exitCode, messageOf } from '../../lib/errors.ts';
+import { DrillError, exitCode } from '../../lib/errors.ts';
 import { EtcdError } from '../../etcd/error.ts';
 import { openAdmin } from '../../etcd/admin.ts';
 import type { HashKv } from '../../etcd/admin-answers.ts';
 import type { EtcdClient } from '../../etcd/client.ts';
+import { hashData } from '../../etcd/hash-data.ts';
 import { differByLeftovers, emptied } from '../../etcd/hash-in-turn.ts';
 import { notComparable } from './not-comparable.ts';
 
@@ -80,17 +81,8 @@ function compactedApart(seen: readonly Hashed[]): DrillError {
 
 async function hashOf(client: EtcdClient, revision: number): Promise<Hashed> {
   try {
-    const admin = openAdmin(client);
-    const hashed = await admin.hashKv(revision, hashedWithinMs).catch(async (error: unknown) => {
-      if (!messageOf(error).includes('compacted')) throw error;
-      // Old releases hash the compacted revision only as the newest one.
-      const newest = await admin.hashKv(0, hashedWithinMs);
-      if (newest.revision !== revision) throw error;
-      return newest;
-    });
-    // For the revision of a compaction, etcd repeats the hash of that time until it restarts. For 0 it reads its data.
-    const newest = hashed.revision === revision ? await admin.hashKv(0, hashedWithinMs) : hashed;
-    return { member: client.target.member, ...(newest.revision === revision ? newest : hashed) };
+    const hashed = await hashData(openAdmin(client), revision, hashedWithinMs);
+    return { member: client.target.member, ...hashed };
   } catch (error) {
     if (error instanceof EtcdError && error.details.includes('future revision'))
       throw new DrillError(
