@@ -102,10 +102,13 @@ export async function agree(
   flags: GuestFlags,
 ): Promise<void> {
   await requireBackup(members, path, flags);
-  await requireLinks(members);
+  const unseen = await requireLinks(members);
   const name = clusterName(path);
   const addresses = members.map(({ target }) => target.address).join(', ');
-  const notices = members.flatMap(({ notice }) => notice ?? []);
+  const notices = [
+    ...members.flatMap(({ notice }) => notice ?? []),
+    ...(unseen ? [`Not checked: ${unseen}.`] : []),
+  ];
   const warning = [`${what} breaks the running cluster ${name} (${addresses}).`, ...notices];
   await confirm(name, warning.join('\n'), flags);
 }

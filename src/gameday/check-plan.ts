@@ -60,10 +60,8 @@ export async function checkPlan(
   const stages = await checkStages(plan, voters, members, state, (stage) =>
     possibleProblem(stage, members, state.lacksRoot === true),
   );
-  // A learner that is cut off looks healthy, and no stage needs it.
-  const whose = members.some(({ info }) => info.isLearner) ? 'voters' : 'members';
   const health = plan.stages.some(({ drill, fault }) => drill ?? fault)
-    ? [{ what: `Health of the ${whose}`, problem: await healthProblem(members) }]
+    ? [await checkHealth(members)]
     : [];
   await using heartbeat = await startHeartbeat(members.map(({ target }) => target));
   const now = () => heartbeat.pausesSince(performance.now());
@@ -85,15 +83,21 @@ async function readScraped(...[condition, pauses]: Parameters<typeof read>): Pro
 }
 
 /** Asks the guards that precede every fault. */
-async function healthProblem(members: readonly SurveyedMember[]): Promise<string | undefined> {
+async function checkHealth(members: readonly SurveyedMember[]): Promise<Precondition> {
+  // A learner that is cut off looks healthy, and no stage needs it.
+  const what = `Health of the ${members.some(({ info }) => info.isLearner) ? 'voters' : 'members'}`;
   await using clients = new AsyncDisposableStack();
   const asked = members.map(({ name, target }) => ({
     name,
     health: () => readHealth(clients.use(openClient(target))),
   }));
-  return await requireHealthy(asked)
-    .then(() => requireLinks(members))
-    .then(() => undefined, messageOf);
+  try {
+    await requireHealthy(asked);
+    const unseen = await requireLinks(members);
+    return { what: unseen ? `${what} (not checked: ${unseen})` : what, problem: undefined };
+  } catch (error) {
+    return { what, problem: messageOf(error) };
+  }
 }
 
 /** Checks a plan that starts its own cluster, whose members are m1, m2 and so on. */

@@ -25,7 +25,10 @@ test('breaks nothing while followers cannot reach each other', { timeout: 240_00
     stages: [{ drill: 'kill' }],
   };
   writeFileSync(plan, JSON.stringify(day));
-  expect(await drill(['gameday', 'check', plan])).toMatchObject({ exitCode: 0 });
+  expect(await drill(['gameday', 'check', plan])).toMatchObject({
+    exitCode: 0,
+    stdout: expect.stringContaining('Health of the members\n'),
+  });
 
   const followers = cluster.except(await cluster.leader());
   for (const [index, { session }] of followers.entries())

@@ -109,6 +109,16 @@ test('the health of learners is left out, and the check says so', async () => {
   expect((await checkPlan(plan, members, {}, 1000))[0]?.what).toBe('Health of the voters');
 });
 
+test('says that it could not check the links of members without metrics', async () => {
+  await using cluster = await startFakeMembers([{}, {}, {}]);
+  const found = await identifyMembers(cluster.at(1, 2, 3).map((target) => ({ target })));
+  const members = found.map((each) => ({ ...each, runsAs: '', lacks: {} }));
+  const plan = { ...planOf({ drill: 'steady-state' }), hypothesis: [] };
+  expect((await checkPlan(plan, members, {}, 1000))[0]).toEqual({
+    what: expect.stringContaining('(not checked: the connections between members'),
+  });
+});
+
 test('a single voter needs no root role, because there is nothing to compare', async () => {
   const learner = { ...other, isLearner: true };
   expect(await problemsOn([other, learner, learner], [{ drill: 'steady-state' }])).toEqual([]);

@@ -54,20 +54,20 @@ const reconnectsWithinMs = 10_000;
 
 /**
  * Throws if members that look healthy could not connect again after a fault, or would lose their quorum with one more
- * failure, because links are cut.
+ * failure, because links are cut. Returns the links that it could not check.
  */
-export async function requireLinks(members: readonly SurveyedMember[]): Promise<void> {
-  if (members.length < 2) return;
+export async function requireLinks(members: readonly SurveyedMember[]): Promise<string | undefined> {
+  if (members.length < 2) return undefined;
   const untilMs = performance.now() + reconnectsWithinMs;
   for (;;) {
     const { state, answering } = await read(members, {});
     const [refused] = refusedPeers(state);
     if (refused) throw new DrillError(findingText(refused, state.members));
     // Only a link between two followers can be cut while all members look healthy.
-    if (members.length < 3) return;
-    const { findings } = diagnose(await withLinks(state, answering), ['peer-address']);
+    if (members.length < 3) return undefined;
+    const { findings, unseen } = diagnose(await withLinks(state, answering), ['peer-address']);
     const cut = findings.find(({ severity }) => severity === 'failure');
-    if (cut === undefined) return;
+    if (cut === undefined) return unseen[0]?.what;
     if (performance.now() > untilMs)
       throw new DrillError(
         `${findingText(cut, state.members)} Repair that before you break anything.`,
