@@ -1,5 +1,14 @@
 import { expect, test } from 'vitest';
 import { timeLimitIn, unmetIn } from '../../src/alerts/conditions.ts';
+import {
+  down,
+  firing,
+  minute,
+  silentTests,
+  tested,
+  valuesOf,
+  worst,
+} from '../fixtures/alert-tests.ts';
 
 test.each([
   [['(a)', '(b)'], 'part'],
@@ -9,6 +18,19 @@ test.each([
   expect(unmetIn({ expr: 'a or b' }, [{ values }, { values, asked: new Set(asked) }])?.state).toBe(
     state,
   );
+});
+
+test.each([
+  [undefined, 'part', 'was never true'],
+  [new Set<string>(), 'open', 'cannot be evaluated alone'],
+])('a rule with a condition without values, if %j were asked, is %s', (asked, state, why) => {
+  const rule = { ...down, expr: 'up{job="etcd"} == 0 or up{job="etcd"} > 1' };
+  const more = { values: valuesOf(rule, 1, /> 1/), ...(asked && { asked }) };
+  const fired = tested('member-down', rule, [firing(2 * minute, 11 * minute)], more);
+  expect(worst(rule, fired, ...silentTests(rule))).toMatchObject({
+    state,
+    text: expect.stringContaining(why),
+  });
 });
 
 const age = 'time() - process_start_time_seconds';

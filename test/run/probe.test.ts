@@ -1,5 +1,5 @@
 import { fromBinary } from '@bufbuild/protobuf';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import type { Member } from '../../src/cluster/member.ts';
 import { openClient } from '../../src/etcd/client.ts';
 import { RangeRequestSchema, RangeResponseSchema } from '../../src/etcd/proto/etcd_pb.js';
@@ -32,4 +32,23 @@ test('a serializable read reaches an isolated member that allows only two stream
   // The first opens the connection, and the second finds it full.
   const answered = { request: { serializable: true }, outcome: { status: 'ok' } };
   expect(answers.slice(0, 2)).toMatchObject([answered, answered]);
+});
+
+test('keeps a connection that has streams left', async () => {
+  await using etcd = await startFakeEtcd(() =>
+    answer(RangeResponseSchema, { header: { revision: 1n } }),
+  );
+  await using client = openClient({ member: 'm1', address: etcd.address });
+  const retire = vi.spyOn(client.connection, 'retire');
+  const twice = Promise.withResolvers<void>();
+  let reads = 0;
+  await using _ = startProbe(
+    [{ name: 'm1', client } as Member],
+    () => 0,
+    ({ request }) => {
+      if ('serializable' in request && (reads += 1) === 2) twice.resolve();
+    },
+  );
+  await twice.promise;
+  expect(retire).not.toHaveBeenCalled();
 });

@@ -56,7 +56,9 @@ const reconnectsWithinMs = 10_000;
  * Throws if members that look healthy could not connect again after a fault, or would lose their quorum with one more
  * failure, because links are cut. Returns the links that it could not check.
  */
-export async function requireLinks(members: readonly SurveyedMember[]): Promise<string | undefined> {
+export async function requireLinks(
+  members: readonly SurveyedMember[],
+): Promise<string | undefined> {
   if (members.length < 2) return undefined;
   const untilMs = performance.now() + reconnectsWithinMs;
   for (;;) {

@@ -4598,14 +4598,21 @@ test('values are not compared while etcd compacts an empty keyspace', () => {
   expect(hashedWith({ notHashed: 'permission denied' })).toBeUndefined();
 });
 
-test.each([
-  [undefined, true],
-  [{}, false],
-])('with the settings %j, a cut between followers may be a timeout: %s', (settings, isNamed) => {
-  const members = cutFollowers.members!.map((each) => ({ ...each, settings }));
-  const [found] = diagnose({ ...healthy, members }, ['peer-address']).findings;
-  expect(found?.remedy.includes('--raft-read-timeout')).toBe(isNamed);
-});
+test.for([
+  [['m1'], true],
+  [['m2', 'm3'], false],
+  [[], false],
+] as const)(
+  'without the settings of %j, a cut of m2 and m3 may be a timeout: %s',
+  ([unread, isNamed]) => {
+    const members = cutFollowers.members!.map((each) => ({
+      ...each,
+      settings: unread.some((name) => name === each.name) ? undefined : {},
+    }));
+    const [found] = diagnose({ ...healthy, members }, ['peer-address']).findings;
+    expect(found?.remedy.includes('--raft-read-timeout')).toBe(isNamed);
+  },
+);
 
 test.each([
   [1, 'warning'],
