@@ -4604,10 +4604,10 @@ test.for([
   [[], false],
 ] as const)(
   'without the settings of %j, a cut of m2 and m3 may be a timeout: %s',
-  ([unread, isNamed]) => {
+  ([hidden, isNamed]) => {
     const members = cutFollowers.members!.map((each) => ({
       ...each,
-      settings: unread.some((name) => name === each.name) ? undefined : {},
+      settings: hidden.some((name) => name === each.name) ? undefined : {},
     }));
     const [found] = diagnose({ ...healthy, members }, ['peer-address']).findings;
     expect(found?.remedy.includes('--raft-read-timeout')).toBe(isNamed);
