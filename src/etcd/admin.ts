@@ -9,6 +9,7 @@ import {
   statusOf,
 } from './admin-answers.ts';
 import type { EtcdClient } from './client.ts';
+import { readMetrics } from './diagnosis/read-metrics.ts';
 import { EtcdError } from './error.ts';
 import {
   AlarmRequest_AlarmAction,
@@ -94,6 +95,10 @@ export function openAdmin(client: EtcdClient) {
     /** Names of all users. */
     async users(deadlineMs = proposalMs) {
       return (await rpc(client, Auth.method.userList, {}, deadlineMs)).users;
+    },
+    /** Undefined if the port serves no metrics. AuthStatus would go through the log, where it ends members before 3.5. */
+    async authRevision(): Promise<number | undefined> {
+      return (await readMetrics(client.target))?.metrics['etcd_debugging_auth_revision'];
     },
     async rolesOf(user: string) {
       return (await rpc(client, Auth.method.userGet, { name: user }, proposalMs)).roles;

@@ -2,20 +2,28 @@ import { hash } from 'node:crypto';
 import { messageOf } from '../lib/errors.ts';
 import type { EtcdAdmin } from './admin.ts';
 
-export type ListingAdmin = Pick<EtcdAdmin, 'users' | 'leases' | 'rolesOf' | 'permissionsOf'>;
+export type ListingAdmin = Pick<
+  EtcdAdmin,
+  'users' | 'leases' | 'rolesOf' | 'permissionsOf' | 'authRevision'
+>;
 
 /** Users, roles and leases make no revision, and so are in no hash. Use one reader for all members of a comparison. */
 export function unhashedReader(): (admin: ListingAdmin) => Promise<string[]> {
   let sample: readonly string[] | undefined;
+  const authRevisions = new Set<number>();
   return async (admin) => {
     // This goes through the log, so the member has caught up when it lists its leases.
     const users = await admin.users();
     sample ??= users.toSorted().slice(0, mostUsers);
     const leases = await admin.leases();
+    // Members drop the writes that come through one with an older auth revision. Authentication needs root.
+    const own = users.includes('root') ? await admin.authRevision() : undefined;
+    if (own !== undefined) authRevisions.add(own);
     return [
       ...users.map(userEntry),
       ...leases.map(leaseEntry),
       ...(await readGrants(admin, sample)),
+      ...[...authRevisions].filter((each) => each <= (own ?? Infinity)).map(changeEntry),
     ];
   };
 }
@@ -23,10 +31,7 @@ export function unhashedReader(): (admin: ListingAdmin) => Promise<string[]> {
 /** Each user and each role costs an entry in the log. */
 export const mostUsers = 100;
 
-/**
- * Each member decides for itself whether a write is allowed, so different grants lead to different keys. AuthStatus would
- * be cheaper, but it goes through the log, and members before 3.5 do not know it.
- */
+/** Each member decides for itself whether a write is allowed, so different grants lead to different keys. */
 async function readGrants(admin: ListingAdmin, users: readonly string[]): Promise<string[]> {
   const granted = await Promise.all(users.map((user) => admin.rolesOf(user).catch(ifDeleted)));
   // Releases differ in what they list for root, which may do everything.
@@ -52,6 +57,9 @@ function ifDeleted(error: unknown): never[] {
   if (/(?:user|role) name not found/.test(messageOf(error))) return [];
   throw error;
 }
+
+const changeEntry = (revision: number): string =>
+  `a change of users or roles (auth revision ${revision})`;
 
 const roleEntry = (name: string): string => `the role ${JSON.stringify(name)}`;
 

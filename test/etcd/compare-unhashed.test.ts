@@ -11,6 +11,7 @@ const admin: ListingAdmin = {
   users: async () => ['app'],
   leases: async () => [],
   rolesOf: async () => ['writer'],
+  authRevision: async () => 7,
   ...granting(),
 };
 const lackedBy = async (changed: Partial<ListingAdmin>, usual = admin) =>
@@ -57,4 +58,28 @@ test('one user more does not change whose roles are compared', async () => {
     ['the user "a"'],
     [],
   ]);
+});
+
+const change = (revision: number) => `a change of users or roles (auth revision ${revision})`;
+
+test.for([
+  ['root', [7, 7, 7], [[], [], []]],
+  ['root', [7, 7, 5], [[], [], [change(7)]]],
+  ['root', [5, 7, 6], [[change(7), change(6)], [], [change(7)]]],
+  ['root', [undefined, 7, 7], [[], [], []]],
+  ['app', [7, 7, 5], [[], [], []]],
+] as const)('with the user %s and the auth revisions %j, members lack %j', async (row) => {
+  const [user, revisions, lacking] = row;
+  const members = revisions.map((revision) => ({
+    ...admin,
+    users: async () => [user],
+    authRevision: async () => revision,
+  }));
+  expect(await compareUnhashed(members)).toEqual(lacking);
+});
+
+test('auth revisions that grow meanwhile are no difference', async () => {
+  let revision = 0;
+  const member = { ...admin, users: async () => ['root'], authRevision: async () => ++revision };
+  expect(await compareUnhashed([member, member, member])).toEqual([[], [], []]);
 });

@@ -109,6 +109,14 @@ test('cannot connect with an unknown CA or without a client certificate', async 
   ]);
 });
 
+test('reads the auth revision, which outlasts a role', async () => {
+  const admin = openAdmin(client());
+  const before = (await admin.authRevision()) ?? NaN;
+  await etcdctl(`--user=root:${password}`, 'role', 'add', 'brief');
+  await etcdctl(`--user=root:${password}`, 'role', 'delete', 'brief');
+  expect((await admin.authRevision())! - before).toBe(2);
+});
+
 test('never prints the password', () => {
   const printed = JSON.stringify(client().target.credentials);
   expect(printed).toBe('{"user":"root"}');

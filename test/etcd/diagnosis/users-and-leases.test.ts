@@ -17,6 +17,7 @@ async function diagnosed(...answers: string[][][]) {
       admin: {
         users: async () => [],
         rolesOf: async () => [],
+        authRevision: async () => undefined,
         permissionsOf: async () => [],
         leases: async () =>
           (own.length > 1 ? own.shift() : own[0]) ?? Promise.reject(new Error('no')),
