@@ -2702,9 +2702,9 @@ test('authentication does not protect the v2 API', () => {
 });
 
 test.for([
-  ['3.5.16', undefined, 'unseen'],
-  ['3.5.16', { 'enable-v2': 'true' }, 'unseen'],
-  ['3.5.16', {}, 'passed'],
+  ['3.5.35', undefined, 'unseen'],
+  ['3.5.35', { 'enable-v2': 'true' }, 'unseen'],
+  ['3.5.35', {}, 'passed'],
   ['3.6.16', undefined, 'passed'],
 ] as const)(
   'with only gRPC on %s and the settings %j, the login is %s',
@@ -4656,3 +4656,15 @@ test('a cut to the leader is not blamed on a timeout', () => {
   const { findings } = diagnose({ ...healthy, members }, ['peer-address']);
   expect(findings).toMatchObject([{ remedy: expect.stringMatching(/m2 and m3\.?$/) }]);
 });
+
+test.for([
+  ['3.5.16', false, { problems: [{ why: expect.stringMatching(/of m2 may .* without a login/) }] }],
+  ['3.6.8', true, { passed: 'clients need a certificate' }],
+  ['3.6.9', false, { passed: 'clients of the v3 API have to log in' }],
+] as const)(
+  'logins on %s, where certificates are needed: %s',
+  ([version, needsCertificate, is]) => {
+    const state = { ...healthy, ...m2({ version }), hasAuth: true, needsCertificate };
+    expect(rules.authentication(state)).toMatchObject(is);
+  },
+);

@@ -1,6 +1,7 @@
 import minorOf from 'semver/functions/minor.js';
-import { listed } from '../../../lib/listed.ts';
+import { listed, nameList } from '../../../lib/listed.ts';
 import { isSwitchedOn } from '../../is-switched-on.ts';
+import { fixesOf, hasFlaw } from '../../releases/releases.ts';
 import { withoutFlags } from '../compare-members.ts';
 import { distributionOf } from '../distribution.ts';
 import { settingOf } from '../retention.ts';
@@ -24,13 +25,15 @@ export const authentication: Rule = (state) => {
         },
       ],
     };
-  if (hasAuth === true)
+  const hasCertificates = needsCertificate === true && plain.length === 0;
+  const bypasses = bypassedLogins(members);
+  if (hasAuth === true && !(hasCertificates && bypasses.length > 0))
     return judged(
-      [],
+      bypasses,
       'clients of the v3 API have to log in',
       members.some(mayHideV2) && 'whether the v2 API answers on another port without a login',
     );
-  if (needsCertificate && plain.length === 0)
+  if (hasCertificates)
     return judged(
       openPeerPorts(state),
       'clients need a certificate',
@@ -61,6 +64,20 @@ export const authentication: Rule = (state) => {
     '',
   );
 };
+
+const nested = 'GHSA-rfx7-8w68-q57q';
+
+function bypassedLogins(members: ClusterState['members']): Problem[] {
+  const open = members.filter(({ version }) => version !== '' && hasFlaw(version, nested));
+  if (open.length === 0) return [];
+  return [
+    {
+      severity: 'warning',
+      why: `whoever reaches a client port of ${nameList(open)} may read and delete everything without a login, in a nested transaction (${nested})`,
+      remedy: `Upgrade to a release with the fix, which came in ${listed(fixesOf(nested))}. Until then, require certificates on every port with \`--client-cert-auth\` and \`--trusted-ca-file\``,
+    },
+  ];
+}
 
 /** A port that does not show the command line may serve only gRPC, and another one HTTP. */
 const mayHideV2 = (member: MemberState): boolean =>
