@@ -51,7 +51,7 @@ export function timeLimitIn({ expr }: Pick<Rule, 'expr'>): string | undefined {
 }
 
 /** Whether it is to the right of an odd number of `unless`. */
-function isNegated({ parent, from }: Node): boolean {
+export function isNegated({ parent, from }: Node): boolean {
   if (parent === null) return false;
   return from > (parent.getChild('Unless')?.from ?? Infinity) !== isNegated(parent);
 }

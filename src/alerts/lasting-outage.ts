@@ -78,6 +78,6 @@ function countsTargets(expr: string, silent: readonly Outage[]): boolean {
   return metricsOf(expr).includes('up') && !isGuard;
 }
 
-const aggregatesMembers = (expr: string): boolean =>
+export const aggregatesMembers = (expr: string): boolean =>
   /\b(?:sum|count|avg|max)\b/i.test(expr) &&
   !groupedBy(expr).some((label) => label === 'instance' || label === 'pod');

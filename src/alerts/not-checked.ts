@@ -1,4 +1,5 @@
 import type { Rule, RuleTest } from './judge-rule.ts';
+import { aggregatesMembers, watchesMembers } from './lasting-outage.ts';
 import { labelQueries } from './setups.ts';
 import { metricsOf } from './tests.ts';
 
@@ -12,6 +13,9 @@ export const notChecked = (rules: readonly Pick<Rule, 'expr' | 'limit'>[]): stri
     (limit) =>
       `that \`limit: ${limit}\` is enough for your members. If a rule has more alerts, Prometheus drops all of them.`,
   ),
+  ...(rules.some(({ expr }) => watchesMembers(expr) && aggregatesMembers(expr))
+    ? ['that the rules that count members are right for 5 or 7 of them. The tests have three.']
+    : []),
 ];
 
 /** What a rule misses although it fired in this test. Teams often split one subject among several rules. */

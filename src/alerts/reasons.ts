@@ -1,5 +1,6 @@
 import { formatDuration } from '../lib/duration.ts';
 import type { Rule, RuleTest } from './judge-rule.ts';
+import { watchesMembers } from './lasting-outage.ts';
 import { accepts, acceptsAll } from './matcher.ts';
 import {
   appliedFunctions,
@@ -12,7 +13,7 @@ import {
 } from './promql.ts';
 import { promDurationMs, promSeconds } from './read-rules.ts';
 import { everySeconds } from './setups.ts';
-import { weighsTotals } from './totals.ts';
+import { limitsTotals, weighsTotals } from './totals.ts';
 
 /** What expressions returned during a run. Those without any result are missing. */
 export type RunValues = ReadonlyMap<string, ExpressionValues>;
@@ -89,14 +90,16 @@ export function extrapolatedIn(
 const isYoung = (expr: string, ageMs: number): boolean =>
   rangesOf(expr).some((range) => promDurationMs(range) > ageMs);
 
-/** A young cluster has so few fast requests that a quantile, mean or share without `rate()` seems to work. */
+/** A young cluster has counted so little that a quantile, mean, share or limit without `rate()` seems to work. */
 export const unratedIn = ({ expr }: Rule): string | undefined =>
-  weighsTotals(expr)
+  weighsTotals(expr) || limitsTotals(expr)
     ? 'without `rate()` it looks at all time since the start, so it may be silent on an older cluster'
     : undefined;
 
 /** What the labels of a rule may do to its alerts, although the test did not show it. */
-export function labelTrapIn({ expr, forMs, labels = '{}' }: Rule): string | undefined {
+export function labelTrapIn({ expr, forMs, labels = '{}', severity }: Rule): string | undefined {
+  if (severity?.includes('{{') && watchesMembers(expr))
+    return 'its severity is a template, and a critical rule must wait until the quorum is lost; test a copy with each severity';
   const varies = partsOf(expr).some((part) => part.kind === 'selector' && !ofState.test(part.expr));
   if (forMs > 0 && varies && /\$value|\.Value\b/.test(labels))
     return 'a label has `$value`, and `for` starts anew whenever that label changes; use an annotation';

@@ -1,7 +1,9 @@
-import { type Node, nodes, parse } from './promql.ts';
+import { isNegated } from './conditions.ts';
+import { type Node, nodes, parse, selectorsIn } from './promql.ts';
 
-/** The totals of `etcd_debugging` are mostly gauges. */
-const counter = /^(?:etcd|grpc)_(?:\w+_(?:sum|count|bucket)|(?!debugging)\w+_total)\b/;
+/** The totals of `etcd_debugging` are mostly gauges, like those of what is under way. */
+const counter =
+  /^(?:etcd|grpc)_(?:\w+_(?:sum|count|bucket)|(?!debugging|\w+_(?:in_progress|inflights)_)\w+_total)\b/;
 
 /** Their result does not depend on how much was counted long ago. */
 const forgets =
@@ -11,13 +13,28 @@ const filters = /^(?:And|Unless|Gtr|Gte|Lss|Lte|Eql|Neq)$/;
 const weighs = /^(?:Mul|Div|HistogramQuantile|HistogramFraction)$/;
 
 /** Whether a quantile, mean or share is taken of all that etcd has counted since its start. */
-export const weighsTotals = (expr: string): boolean =>
-  nodes(parse(expr)).some(
-    (node) =>
-      node.name === 'VectorSelector' &&
-      counter.test(expr.slice(node.from, node.to)) &&
-      isWeighed(node),
+export const weighsTotals = (expr: string): boolean => countersIn(expr).some(isWeighed);
+
+/** Whether a rule needs a counter to be below a number, which it is only for some time after a start. */
+export const limitsTotals = (expr: string): boolean => countersIn(expr).some(mustBeSmall);
+
+const countersIn = (expr: string): Node[] =>
+  nodes(parse(expr)).filter(
+    (node) => node.name === 'VectorSelector' && counter.test(expr.slice(node.from, node.to)),
   );
+
+function mustBeSmall({ parent, from }: Node): boolean {
+  if (parent === null) return false;
+  const [operation, isLeft] = [operationOf(parent), from === parent.from];
+  if (forgets.test(operation) || weighs.test(operation)) return false;
+  if (!/^(?:Gtr|Gte|Lss|Lte|Eql|Neq)$/.test(operation))
+    return (isLeft || !filters.test(operation)) && mustBeSmall(parent);
+  const other = isLeft ? parent.lastChild : parent.firstChild;
+  if (other === null || selectorsIn(other).length > 0 || parent.getChild('BoolModifier'))
+    return false;
+  const isBelow = (isLeft ? /^(?:Lss|Lte|Eql)$/ : /^(?:Gtr|Gte|Eql)$/).test(operation);
+  return isBelow !== isNegated(parent);
+}
 
 /** The innermost operation of either kind decides. */
 function isWeighed({ parent, from }: Node): boolean {

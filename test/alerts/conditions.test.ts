@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { timeLimitIn, unmetIn } from '../../src/alerts/conditions.ts';
+import { judgeRule } from '../../src/alerts/judge-rule.ts';
 import {
   down,
   firing,
@@ -55,4 +56,32 @@ test.each([
   ['up{job="hour("} == 0', /^$/],
 ])('%s at another time', (expr, why) => {
   expect(timeLimitIn({ expr }) ?? '').toMatch(why);
+});
+
+const [isDown, backups] = [down.expr, 'etcd_disk_backend_snapshot_duration_seconds_count'];
+
+test.each([
+  [`${isDown} unless ${backups} > 0`, 'open'],
+  [`${isDown} unless 0 < max(${backups})`, 'open'],
+  [`${isDown} and ${backups} < 100`, 'open'],
+  [`${isDown} and ${backups} == 0`, 'open'],
+  [`${isDown} and ${backups} > 0`, 'right'],
+  [`${isDown} unless increase(${backups}[30s]) > 0`, 'right'],
+  [`${isDown} unless ${backups} > ${backups} offset 1m`, 'right'],
+  [`${isDown} unless (etcd_server_id and ${backups}) > 0`, 'right'],
+  [`${isDown} unless etcd_server_snapshot_apply_in_progress_total > 0`, 'right'],
+])('%s is %s', (expr, state) => {
+  const rule = { ...down, expr };
+  const fired = tested('member-down', rule, [firing(2 * minute, 11 * minute)]);
+  expect(worst(rule, fired, ...silentTests(rule))?.state).toBe(state);
+});
+
+test.each([
+  [isDown, 'quorum-lost', 'open'],
+  ['etcd_server_slow_apply > 1', 'disk-slow', 'right'],
+])('with a template as its severity, %s in %s is %s', (expr, id, state) => {
+  const rule = { ...down, expr, severity: '{{ $labels.tier }}' };
+  const fired = tested(id, rule, [firing(2 * minute, 11 * minute)]);
+  const results = judgeRule(rule, [fired, ...silentTests(rule)]);
+  expect(results.find(({ run }) => run === id)?.state).toBe(state);
 });

@@ -28,3 +28,11 @@ test.for([
   const one = { test: alertTests.find((each) => each.id === id)!, silentOutages };
   expect(leftToOthers({ expr }, one)).toBe(left);
 });
+
+test.each([
+  ['avg(up) < 0.35', true],
+  ['up == 0', false],
+  ['sum(etcd_server_proposals_pending) > 5', false],
+])('says that `%s` may be for three members only: %s', (expr, isSaid) => {
+  expect(notChecked([{ expr }]).join().includes('5 or 7')).toBe(isSaid);
+});
