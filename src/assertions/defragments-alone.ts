@@ -68,7 +68,7 @@ function judge(run: RecordedRun, { others: boundMs }: z.output<typeof options>):
       `The defragmentation of ${member} had not ended after ${formatDuration(durationMs)}: ${error}`,
   );
   if (all.length === 0)
-    return unknown.length > 0 ? { gaps: unknown } : { skipped: 'No member was defragmented' };
+    return unknown.length > 0 ? { gaps: unknown } : { skipped: 'No defragmentation was recorded' };
   // Until one of its later defragmentations has ended.
   const mayBeBusy = (member: string, { endedMs }: Defragmentation): boolean => {
     const lastStartOf = (some: readonly Pick<Defragmentation, 'member' | 'startedMs'>[]): number =>

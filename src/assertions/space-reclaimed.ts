@@ -31,7 +31,7 @@ function judge(run: RecordedRun, { percent }: z.output<typeof options>): Finding
       ? []
       : [`${member} could not be defragmented: ${error}`],
   );
-  if (all.length + failed.length === 0) return { skipped: 'No member was defragmented' };
+  if (all.length + failed.length === 0) return { skipped: 'No defragmentation was recorded' };
   // The load may have freed the space first.
   const short = sized.filter(
     ({ member, freed }) => freed < percent && unsized.every((each) => each.member !== member),

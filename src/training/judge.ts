@@ -254,6 +254,6 @@ function nextStart(members: readonly ExaminedMember[]): CheckLine[] {
       : changesAtNextStart(next).map((change) => bad(`${mayBreak} ${name} ${change}`)),
   );
   return problems.length === 0 && working.flatMap(withoutFiles).length === 0
-    ? [good('The next restart changes nothing')]
+    ? [good('Nothing found that would break at the next restart')]
     : problems;
 }

@@ -53,7 +53,7 @@ test('a repaired cluster has no problem, and every check says what it saw', () =
     '✓ All members have the same data, at revision 1,200',
     '✓ Every acknowledged write is there: 1,100 checked',
     '✓ The cause is gone or worked around for now',
-    '✓ The next restart changes nothing',
+    '✓ Nothing found that would break at the next restart',
   ]);
 });
 
@@ -258,7 +258,7 @@ describe('finds', () => {
       'No member tells whether there is an alarm',
     ]);
     const texts = judge({ ...repaired, members: silent }).map(({ text }) => text);
-    expect(texts).not.toContain('The next restart changes nothing');
+    expect(texts).not.toContain('Nothing found that would break at the next restart');
   });
 });
 
@@ -310,7 +310,9 @@ test('a member that works without one of its files will break again', () => {
   const nextStart = { now: settings, next: settings, keepsData: true, fileProblems: ['needs x'] };
   expect(problemsWith({ nextStart })).toEqual(['It will break again: m3 needs x']);
   const lines = judge({ ...repaired, members: members.with(2, { ...working('m3'), nextStart }) });
-  expect(lines.map(({ text }) => text)).not.toContain('The next restart changes nothing');
+  expect(lines.map(({ text }) => text)).not.toContain(
+    'Nothing found that would break at the next restart',
+  );
 });
 
 test.for([
