@@ -6,6 +6,7 @@ import { ensureToolbox } from '../../docker/images/ensure-toolbox.ts';
 import { runOnce } from '../../docker/run-once.ts';
 import { isAfterStart } from '../../etcd/diagnosis/edited.ts';
 import { forgottenLearners } from '../../etcd/diagnosis/forgotten-learners.ts';
+import { readDowngrade } from '../../etcd/upgrade/read-downgrade.ts';
 import { allSettled } from '../../lib/all-settled.ts';
 import { confined } from '../pods/confined.ts';
 import { findData } from './container-data.ts';
@@ -16,6 +17,7 @@ import { isK3s, serviceOf } from './host-service.ts';
 import type { IdentifiedMember } from './identify-members.ts';
 import {
   type ContainerNetwork,
+  isOutOfReach,
   type Lacks,
   lacksOfAddress,
   lacksOfFirewall,
@@ -57,7 +59,13 @@ export async function survey(
   const surveyed = await allSettled(members.map((each) => surveyMember(each, members, announce)));
   const ids = await forgottenLearners(members);
   const doubtful = members.find(({ info }) => ids.includes(info.id));
-  if (!doubtful) return withLacksOfPeers(surveyed);
+  if (!doubtful) {
+    const ofCluster = await lacksOfCluster(surveyed);
+    return withLacksOfPeers(surveyed).map((each) => ({
+      ...each,
+      lacks: { ...each.lacks, ...ofCluster },
+    }));
+  }
   // Either answer may be wrong, and with it the quorum guard and the checks.
   const access = `the quorum is unknown, because etcd lists ${doubtful.name} as a voter and its metrics call it a learner. \`drill diagnose\` says what to do`;
   return surveyed.map((each) => ({
@@ -66,6 +74,16 @@ export async function survey(
     info: { ...each.info, isLearner: each.info.isLearner || ids.includes(each.info.id) },
     lacks: { access },
   }));
+}
+
+async function lacksOfCluster(members: readonly SurveyedMember[]): Promise<Lacks> {
+  const isAffected = members.every(({ status }) => status.version.startsWith('3.5.'));
+  if (!isAffected || members.every(({ lacks }) => isOutOfReach(lacks))) return {};
+  const voter = members.find(({ info }) => !info.isLearner);
+  const { downgradesTo } = await readDowngrade({ clusterVersion: '3.5.0' }, voter?.target);
+  const why =
+    'a downgrade is enabled, so it would not start again. `drill diagnose` says what to do';
+  return downgradesTo === undefined ? {} : { stop: why, start: why };
 }
 
 /** Adds what shows only when the members are compared. */
