@@ -1,5 +1,6 @@
 import { basename, join, resolve } from 'node:path';
 import { createInterface } from 'node:readline/promises';
+import minorOf from 'semver/functions/minor.js';
 import {
   isOfAnother,
   newestBackup,
@@ -180,10 +181,16 @@ export async function requireBackup(
   const nowMs = Date.now();
   const { clusterId } = member.status;
   const revision = Math.max(...members.map(({ status }) => status.revision));
-  const { lostKeys } = newestFinds(backups, { clusterId, revision, askedMs: nowMs }) ?? {};
-  if (lostKeys)
+  const { lostKeys, staleMembers } =
+    newestFinds(backups, { clusterId, revision, askedMs: nowMs }) ?? {};
+  const damage = lostKeys
+    ? lacksKeys(lostKeys)
+    : staleMembers &&
+      members.some(({ status }) => minorOf(status.version) >= 7) &&
+      'has stale members, which etcd 3.7 counts for the quorum after a restart';
+  if (damage)
     throw new DrillError(
-      `The newest backup ${lacksKeys(lostKeys)}. ${advice`diagnose --on ${file} --backup ${join(backup)}`} says what to do.`,
+      `The newest backup ${damage}. ${advice`diagnose --on ${file} --backup ${join(backup)}`} says what to do.`,
     );
   const newest = newestBackup(backups, nowMs, clusterId);
   const refuse = (what: string): never => {

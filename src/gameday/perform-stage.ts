@@ -7,6 +7,7 @@ import { type IdentifiedMember, identifyMembers } from '../cluster/attached/iden
 import { readHealth } from '../cluster/health.ts';
 import { readQuota } from '../cluster/metrics.ts';
 import { openClient } from '../etcd/client.ts';
+import { requireSameMembers } from '../etcd/same-members.ts';
 import { type Fault, faultsOf } from '../facts/faults.ts';
 import { durationMs, durationText, formatDuration } from '../lib/duration.ts';
 import { DrillError, exitCode, messageOf } from '../lib/errors.ts';
@@ -160,7 +161,8 @@ export async function afterFault(
         );
     }
     // A member that lost its data may start a separate cluster, which also looks healthy.
-    if (!stop.aborted) await identifyMembers(targets.map((target) => ({ target })));
+    if (stop.aborted) return;
+    await requireSameMembers(await identifyMembers(targets.map((target) => ({ target }))));
   }).catch(messageOf);
   if (problem !== undefined) return { state: 'failed', result: `${result} ${problem}` };
   return { state: stop.aborted ? 'stopped' : 'passed', result };

@@ -60,18 +60,23 @@ async function required(
   for (const answerTo of answers) {
     const { address } = started.use(await startFakeEtcd((_, request) => answerTo(saved, request)));
     const target = { member: 'm', address };
-    running.push({ status: { clusterId: 'c1', revision }, target } as IdentifiedMember);
+    const status = { clusterId: 'c1', revision, version: manifest.etcdVersion };
+    running.push({ status, target } as IdentifiedMember);
   }
   await requireBackup(running, 'staging.yaml', { backup: folder.path });
 }
 
 test('accepts an intact backup of the last day', () => required({}));
 
+test('accepts stale members before 3.7', () =>
+  required({ staleMembers: 3, etcdVersion: '3.6.16' }));
+
 test.for([
   ['that is too old', {}, 25 * hourMs, 'is 25 h old'],
   ['from a clock of the future', {}, -9000 * hourMs, 'There is no complete backup'],
   ['of another cluster', { clusterId: 'c2' }, hourMs, 'There is no complete backup'],
   ['that lacks keys', { lostKeys: 2 }, hourMs, 'The newest backup lacks 2 keys'],
+  ['with stale members', { staleMembers: 3 }, hourMs, 'The newest backup has stale members'],
   ['of a survivor', { survivor: true }, hourMs, 'There is no complete backup'],
 ] as const)('refuses a backup %s', async ([, over, ageMs, message]) => {
   await expect(required(over, ageMs)).rejects.toThrow(message);

@@ -217,6 +217,17 @@ test.for([{ clusterId: 8 }, {}])(
   },
 );
 
+test('a fault stage fails if a member comes back with another member list', async () => {
+  await using cluster = await startFakeMembers([{}, {}, { lists: [1, 3] }]);
+  const { signal } = new AbortController();
+  expect(await afterFault([], cluster.at(1, 2, 3), signal, 0)).toMatchObject({
+    state: 'failed',
+    result: expect.stringContaining(
+      'the member 2 is in the list of m1 and m2, but not in that of m3',
+    ) as string,
+  });
+});
+
 /** An empty backup of the `day` in January 2026. */
 function keep(folder: string, day: number, sizeBytes = 0, others = {}): string {
   const file = `etcd-2026010${day}T000000000Z-r1.db`;

@@ -12,6 +12,7 @@ import {
   neverJoined,
   neverStarted,
 } from '../find-members.ts';
+import { requireSameMembers } from '../same-members.ts';
 import { findStale, ifStale, looksStale } from '../stale-entries.ts';
 import { hashInTurn } from '../hash-in-turn.ts';
 import { answersWithinMs } from '../locate-member.ts';
@@ -167,6 +168,11 @@ export async function readCluster(
       ? lastLook(targets, first, look)
       : withHeard(targets, first));
     refuseSwapped(state, all);
+    await requireSameMembers(
+      members.filter(({ info }) =>
+        state.members.some((now) => now.id === info.id && !now.unhealthy),
+      ),
+    );
     const since = await Promise.all(
       targets.map(async (target, index) => {
         const before = state.members[index]?.id === undefined ? undefined : readings[index];
