@@ -6,6 +6,7 @@ import { ensureToolbox } from '../../docker/images/ensure-toolbox.ts';
 import { runOnce } from '../../docker/run-once.ts';
 import { isAfterStart } from '../../etcd/diagnosis/edited.ts';
 import { forgottenLearners } from '../../etcd/diagnosis/forgotten-learners.ts';
+import { hiddenDowngrade } from '../../etcd/diagnosis/rules/known-flaws.ts';
 import { readDowngrade } from '../../etcd/upgrade/read-downgrade.ts';
 import { allSettled } from '../../lib/all-settled.ts';
 import { confined } from '../pods/confined.ts';
@@ -59,13 +60,7 @@ export async function survey(
   const surveyed = await allSettled(members.map((each) => surveyMember(each, members, announce)));
   const ids = await forgottenLearners(members);
   const doubtful = members.find(({ info }) => ids.includes(info.id));
-  if (!doubtful) {
-    const ofCluster = await lacksOfCluster(surveyed);
-    return withLacksOfPeers(surveyed).map((each) => ({
-      ...each,
-      lacks: { ...each.lacks, ...ofCluster },
-    }));
-  }
+  if (!doubtful) return await withDowngrade(withLacksOfPeers(surveyed));
   // Either answer may be wrong, and with it the quorum guard and the checks.
   const access = `the quorum is unknown, because etcd lists ${doubtful.name} as a voter and its metrics call it a learner. \`drill diagnose\` says what to do`;
   return surveyed.map((each) => ({
@@ -76,14 +71,21 @@ export async function survey(
   }));
 }
 
-async function lacksOfCluster(members: readonly SurveyedMember[]): Promise<Lacks> {
+/** Members of 3.5 do not start while a downgrade is enabled. Exported for its test. */
+export async function withDowngrade(members: SurveyedMember[]): Promise<SurveyedMember[]> {
   const isAffected = members.every(({ status }) => status.version.startsWith('3.5.'));
-  if (!isAffected || members.every(({ lacks }) => isOutOfReach(lacks))) return {};
+  if (!isAffected || members.every(({ lacks }) => isOutOfReach(lacks))) return members;
   const voter = members.find(({ info }) => !info.isLearner);
-  const { downgradesTo } = await readDowngrade({ clusterVersion: '3.5.0' }, voter?.target);
+  const found = await readDowngrade({ clusterVersion: '3.5.0' }, voter?.target);
   const why =
-    'a downgrade is enabled, so it would not start again. `drill diagnose` says what to do';
-  return downgradesTo === undefined ? {} : { stop: why, start: why };
+    'no member starts again while a downgrade is enabled. `drill diagnose` says what to do';
+  const unseen = `Not checked: ${hiddenDowngrade({})}. Check that with \`drill diagnose\` as root.`;
+  return members.map((each) => ({
+    ...each,
+    ...(found.downgradesTo && { lacks: { ...each.lacks, stop: why, start: why } }),
+    ...(found.isDowngradeUnknown &&
+      each === voter && { warnings: [...(each.warnings ?? []), unseen] }),
+  }));
 }
 
 /** Adds what shows only when the members are compared. */

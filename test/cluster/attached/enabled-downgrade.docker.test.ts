@@ -13,5 +13,5 @@ test('does not stop a member of 3.5 while a downgrade is enabled', async () => {
   expect(await whyNotStop()).toBeUndefined();
   // It times out although it works.
   await expect(openAdmin(client).downgrade('enable', '3.4')).rejects.toThrow('timed out');
-  expect(await whyNotStop()).toContain('a downgrade is enabled');
+  expect(await whyNotStop()).toContain('while a downgrade is enabled');
 });

@@ -44,7 +44,7 @@ export const knownFlaws: Rule = (state) => {
   );
 };
 
-export const hiddenDowngrade = ({ lacksRoot }: ClusterState): string =>
+export const hiddenDowngrade = ({ lacksRoot }: Pick<ClusterState, 'lacksRoot'>): string =>
   `whether a downgrade to 3.4 is still enabled, with which no member of 3.5 starts again${lacksRoot ? '. That needs the role root' : ''}`;
 
 function enabledDowngrade(state: ClusterState): Problem[] {
