@@ -104,12 +104,10 @@ export async function agree(
 ): Promise<void> {
   await requireBackup(members, path, flags);
   const unseen = await requireLinks(members);
+  if (unseen) warnings.write(`drill: Warning: Not checked: ${visible(unseen)}.\n`);
   const name = clusterName(path);
   const addresses = members.map(({ target }) => target.address).join(', ');
-  const notices = [
-    ...members.flatMap(({ notice }) => notice ?? []),
-    ...(unseen ? [`Not checked: ${unseen}.`] : []),
-  ];
+  const notices = members.flatMap(({ notice }) => notice ?? []);
   const warning = [`${what} breaks the running cluster ${name} (${addresses}).`, ...notices];
   await confirm(name, warning.join('\n'), flags);
 }
@@ -187,7 +185,7 @@ export async function requireBackup(
     ? lacksKeys(lostKeys)
     : staleMembers &&
       members.some(({ status }) => minorOf(status.version) >= 7) &&
-      'has stale members, which etcd 3.7 counts for the quorum after a restart';
+      'has members that the cluster did not list, and etcd 3.7 counts those for the quorum after a restart. If one was being removed at that time, take a new backup';
   if (damage)
     throw new DrillError(
       `The newest backup ${damage}. ${advice`diagnose --on ${file} --backup ${join(backup)}`} says what to do.`,

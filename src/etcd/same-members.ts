@@ -6,10 +6,9 @@ import { openClient } from './client.ts';
 import { findLacking } from './compare-unhashed.ts';
 import type { FoundMember } from './find-members.ts';
 import { answersWithinMs } from './locate-member.ts';
-import { restoreAgain } from './stale-entries.ts';
 
 /**
- * Throws a `BrokenCluster` if voters have different member lists, and so count different quorums. Leaves out those that
+ * Throws a `BrokenCluster` if voters have different member lists, and so may count different quorums. Leaves out those that
  * cannot show that they have caught up: without a leader, or before 3.5.
  */
 export async function requireSameMembers(members: readonly FoundMember[]): Promise<void> {
@@ -35,7 +34,7 @@ export async function requireSameMembers(members: readonly FoundMember[]): Promi
     asked.filter((_, at) => lacking[at]?.includes(id) === isLacking),
   );
   throw new BrokenCluster(
-    `the members count different quorums: the member ${id} is in the list of ${nameList(have)}, but not in that of ${nameList(lack)}`,
-    `Restart no member. If this began with a restore: ${restoreAgain}. Otherwise take a backup, and restore all members from it`,
+    `the voters have different member lists: the member ${id} is in the list of ${nameList(have)}, but not in that of ${nameList(lack)}`,
+    'Do not restart or remove a member. Take a backup, stop all members, and restore all of them from it with `drill restore`, with `--wal-dir` if etcd starts with that flag',
   );
 }

@@ -12,7 +12,7 @@ const stuck = [{ fails: { Alarm: 'request timed out' } }];
 test.each<[string, readonly FakeMember[], string]>([
   ['has no leader', [{ leader: 0 }, { urls: ['http://127.0.0.1:1'] }], 'The cluster has no leader'],
   ['commits nothing', stuck, 'No member that answers can commit'],
-  ['has two member lists', [{}, {}, { lists: [1, 3] }], 'The members count different quorums'],
+  ['has two member lists', [{}, {}, { lists: [1, 3] }], 'The voters have different member lists'],
   ['a member never joined', [{}, {}, { urls: [] }], 'The cluster was started without m3'],
 ])(
   'a cluster is broken that %s',

@@ -2,6 +2,8 @@ import { PassThrough } from 'node:stream';
 import { afterEach, expect, test, vi } from 'vitest';
 import type { GuestFlags } from '../../src/cli/run-flags.ts';
 import { agree } from '../../src/cli/shared-cluster.ts';
+import { identifyMembers } from '../../src/cluster/attached/identify-members.ts';
+import { startFakeMembers } from '../fixtures/fake-members.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
@@ -17,4 +19,13 @@ test.for([
     message: 'You did not confirm, so nothing was changed.',
     code: 130,
   });
+});
+
+test('warns of links that were not checked, also without a question', async () => {
+  await using cluster = await startFakeMembers([{}, {}, {}]);
+  const found = await identifyMembers(cluster.at(1, 2, 3).map((target) => ({ target })));
+  const members = found.map((each) => ({ ...each, runsAs: '', lacks: {} }));
+  const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+  await agree('kill', 'a.yaml', members, { yes: true, 'without-backup': true } as GuestFlags);
+  expect(write.mock.calls.join()).toContain('Warning: Not checked: the connections between');
 });

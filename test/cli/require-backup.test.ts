@@ -76,7 +76,7 @@ test.for([
   ['from a clock of the future', {}, -9000 * hourMs, 'There is no complete backup'],
   ['of another cluster', { clusterId: 'c2' }, hourMs, 'There is no complete backup'],
   ['that lacks keys', { lostKeys: 2 }, hourMs, 'The newest backup lacks 2 keys'],
-  ['with stale members', { staleMembers: 3 }, hourMs, 'The newest backup has stale members'],
+  ['with stale members', { staleMembers: 3 }, hourMs, 'has members that the cluster did not list'],
   ['of a survivor', { survivor: true }, hourMs, 'There is no complete backup'],
 ] as const)('refuses a backup %s', async ([, over, ageMs, message]) => {
   await expect(required(over, ageMs)).rejects.toThrow(message);

@@ -10,7 +10,7 @@ async function compare(third: FakeMember): Promise<void> {
 }
 
 test('rejects a voter with another member list', async () => {
-  await expect(compare({})).rejects.toThrow('The members count different quorums');
+  await expect(compare({})).rejects.toThrow('The voters have different member lists');
 });
 
 test.for<FakeMember>([
