@@ -1,3 +1,4 @@
+import minorOf from 'semver/functions/minor.js';
 import {
   type Alarm,
   alarmOf,
@@ -96,10 +97,7 @@ export function openAdmin(client: EtcdClient) {
     async users(deadlineMs = proposalMs) {
       return (await rpc(client, Auth.method.userList, {}, deadlineMs)).users;
     },
-    /** Undefined if the port serves no metrics. AuthStatus would go through the log, where it ends members before 3.5. */
-    async authRevision(): Promise<number | undefined> {
-      return (await readMetrics(client.target))?.metrics['etcd_debugging_auth_revision'];
-    },
+    authRevision: () => authRevisionOf(client),
     async rolesOf(user: string) {
       return (await rpc(client, Auth.method.userGet, { name: user }, proposalMs)).roles;
     },
@@ -119,6 +117,19 @@ export function openAdmin(client: EtcdClient) {
       await rpc(client, method.downgrade, request, proposalMs);
     },
   };
+}
+
+/** Undefined if the member does not tell. AuthStatus ends members of 3.4, which may be in a cluster with one of 3.5. */
+async function authRevisionOf(client: EtcdClient): Promise<number | undefined> {
+  const reading = await readMetrics(client.target);
+  if (reading) return reading.metrics['etcd_debugging_auth_revision'];
+  try {
+    const { version } = await rpc(client, Maintenance.method.status, {}, quickMs);
+    if (minorOf(version) < 6) return undefined;
+    return Number((await rpc(client, Auth.method.authStatus, {}, proposalMs)).authRevision);
+  } catch {
+    return undefined; // it is down, or only root may ask
+  }
 }
 
 async function requireLearners(client: EtcdClient): Promise<void> {

@@ -19,6 +19,8 @@ export function unhashedReader(): (admin: ListingAdmin) => Promise<string[]> {
     // Members drop the writes that come through one with an older auth revision. Authentication needs root.
     const own = users.includes('root') ? await admin.authRevision() : undefined;
     if (own !== undefined) authRevisions.add(own);
+    // It must not count for either side.
+    else if (authRevisions.size > 1) throw new Error('it does not tell its auth revision');
     return [
       ...users.map(userEntry),
       ...leases.map(leaseEntry),
@@ -58,8 +60,9 @@ function ifDeleted(error: unknown): never[] {
   throw error;
 }
 
-const changeEntry = (revision: number): string =>
-  `a change of users or roles (auth revision ${revision})`;
+export const authChange = 'a change of users or roles';
+
+const changeEntry = (revision: number): string => `${authChange} (auth revision ${revision})`;
 
 const roleEntry = (name: string): string => `the role ${JSON.stringify(name)}`;
 

@@ -2,7 +2,9 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { allowWrites } from '../cluster/attached/lock-cluster.ts';
 import { watchOwnStalls } from '../cluster/stalls.ts';
 import { openAdmin } from '../etcd/admin.ts';
+import { whyWritesDiverge } from '../etcd/auth-revisions.ts';
 import { type EtcdClient, type EtcdTarget, openClient } from '../etcd/client.ts';
+import { DrillError } from '../lib/errors.ts';
 import { shownMs, trackGaps, type WriteGaps } from '../load/write-gaps.ts';
 import { needsLogin } from '../etcd/error.ts';
 
@@ -45,11 +47,13 @@ export interface Heartbeat extends AsyncDisposable {
   refusal(): string | undefined;
 }
 
-/** Resolves after the first acknowledged write, or after 3 s without one. */
+/** Resolves after the first acknowledged write, or after 3 s without one. Throws if writes would do harm. */
 export async function startHeartbeat(
   targets: readonly EtcdTarget[],
   nowMs: () => number = () => performance.now(),
 ): Promise<Heartbeat> {
+  const harm = await whyWritesDiverge(targets);
+  if (harm) throw new DrillError(harm);
   const stopping = new AbortController();
   const first = Promise.withResolvers<void>();
   const clients = targets.map((target) => openClient(target));

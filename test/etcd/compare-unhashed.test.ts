@@ -67,6 +67,7 @@ test.for([
   ['root', [7, 7, 5], [[], [], [change(7)]]],
   ['root', [5, 7, 6], [[change(7), change(6)], [], [change(7)]]],
   ['root', [undefined, 7, 7], [[], [], []]],
+  ['root', [undefined, 7, 5], [undefined, [], [change(7)]]],
   ['app', [7, 7, 5], [[], [], []]],
 ] as const)('with the user %s and the auth revisions %j, members lack %j', async (row) => {
   const [user, revisions, lacking] = row;

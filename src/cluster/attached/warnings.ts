@@ -1,4 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
+import { whyWritesDiverge } from '../../etcd/auth-revisions.ts';
 import type { Login } from '../../etcd/diagnosis/commands.ts';
 import { diagnose, findingText } from '../../etcd/diagnosis/diagnose.ts';
 import { withLinks } from '../../etcd/diagnosis/heard-by.ts';
@@ -34,19 +35,19 @@ export async function warningsFor(
   ];
 }
 
-/** Why drill must not write to a cluster, and the way out: an active alarm, or a database that is almost full. */
+/** Why drill must not write to a cluster, and the way out: an alarm, an almost full database, or different auth revisions. */
 export async function whyNotWrite(
   members: readonly SurveyedMember[],
   login: Login,
 ): Promise<string | undefined> {
-  const { state } = await read(members, login);
+  const { state, answering } = await read(members, login);
   const { findings } = diagnose(state, ['active-alarm', 'space']);
   // Also if most of the file is free: the load of a drill may fill that.
   const isLarge = state.members.some(
     (member) => member.dbSizeBytes >= fullFrom * (quotaOf(member) ?? Infinity),
   );
   const worst = findings.find(({ severity }) => severity === 'failure' || isLarge);
-  return worst && findingText(worst, state.members);
+  return worst ? findingText(worst, state.members) : await whyWritesDiverge(answering);
 }
 
 /** After a revert, members need some seconds to connect again. */

@@ -55,7 +55,14 @@ export async function compareUsersAndLeases(
   return members.map((member) => {
     if (!voters.includes(member)) return member;
     const own = lacking[voters.indexOf(member)];
-    if (own === undefined) return { ...member, hidesUsersOrLeases: true };
+    if (own === undefined) {
+      // It must not help either side to a majority.
+      const { differsFrom: _, ...undecided } = member;
+      return {
+        ...(lacking.some((each) => each?.length) ? undecided : member),
+        hidesUsersOrLeases: true,
+      };
+    }
     const others = voters.filter((_, at) => (lacking[at] ?? own).join() !== own.join());
     const differsFrom = others.flatMap(({ id }) => id ?? []);
     return { ...member, differsFrom, ...(own[0] !== undefined && { lacks: own[0] }) };

@@ -478,6 +478,13 @@ export declare const AuthRoleGrantPermissionRequestSchema: GenMessage<AuthRoleGr
 export declare type AuthRoleGrantPermissionResponse = Message<"etcdserverpb.AuthRoleGrantPermissionResponse"> & {
 };
 export declare const AuthRoleGrantPermissionResponseSchema: GenMessage<AuthRoleGrantPermissionResponse>;
+export declare type AuthStatusRequest = Message<"etcdserverpb.AuthStatusRequest"> & {
+};
+export declare const AuthStatusRequestSchema: GenMessage<AuthStatusRequest>;
+export declare type AuthStatusResponse = Message<"etcdserverpb.AuthStatusResponse"> & {
+  authRevision: bigint;
+};
+export declare const AuthStatusResponseSchema: GenMessage<AuthStatusResponse>;
 export declare type AuthUserListRequest = Message<"etcdserverpb.AuthUserListRequest"> & {
 };
 export declare const AuthUserListRequestSchema: GenMessage<AuthUserListRequest>;
@@ -682,6 +689,11 @@ export declare const Auth: GenService<{
     methodKind: "unary";
     input: typeof AuthDisableRequestSchema;
     output: typeof AuthDisableResponseSchema;
+  },
+  authStatus: {
+    methodKind: "unary";
+    input: typeof AuthStatusRequestSchema;
+    output: typeof AuthStatusResponseSchema;
   },
   userList: {
     methodKind: "unary";

@@ -47,3 +47,8 @@ test('does not pass a member that lists no leases', async () => {
     unseen: [{ what: 'the users and leases of m3' }],
   });
 });
+
+test('a member that lists no leases does not decide between two others', async () => {
+  const { findings } = await diagnosed([['1']], [[]], []);
+  expect(findings).toMatchObject([{ remedy: expect.not.stringContaining('Most members agree') }]);
+});

@@ -1,5 +1,6 @@
 import { listed, nameList } from '../../../lib/listed.ts';
 import { replacements, saveEach } from '../commands.ts';
+import { authChange } from '../../compare-unhashed.ts';
 import { emptied } from '../../hash-in-turn.ts';
 import { whyNotToHash } from '../compare-hashes.ts';
 import { mostAgreeing } from '../most-agreeing.ts';
@@ -80,6 +81,9 @@ const differentAuth = (names: readonly string[]): Problem => ({
     'Perhaps each was restored from a different backup. Replace the members that are wrong while a right one leads, or stop all members, and restore all of them from one file with `drill restore`',
 });
 
+const afterAuthChange =
+  '. Until then, members drop writes that others accept. Afterwards, check users and passwords; if the difference returns, restore all members from one backup';
+
 function problemOf(state: ClusterState, differing: readonly MemberState[]): Problem {
   const most = mostAgreeing(state);
   const wrong = most.length > 0 ? differing.filter((member) => !most.includes(member)) : differing;
@@ -122,7 +126,7 @@ function problemOf(state: ClusterState, differing: readonly MemberState[]): Prob
   return {
     ...failure,
     member: names[0],
-    remedy: `Most members agree. ${how}`,
+    remedy: `Most members agree. ${how}${differing.some(({ lacks }) => lacks?.startsWith(authChange)) ? afterAuthChange : ''}`,
     commands,
   };
 }
