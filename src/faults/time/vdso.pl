@@ -3,7 +3,7 @@
 # process if this one is killed, but never one that somebody else has paused.
 # Modes: `find` prints the start time of the process, to detect a reused PID; `skew`; `restore`; `look`
 # prints `skewed` or `plain`. Exits with 3 and a reason on failure, and with 0 if `restore` finds no process.
-use strict; use warnings;
+use strict; use warnings; no warnings 'portable';
 my ($mode, $pid, $start, $offset, $stopped) = @ARGV;
 sub refuse { print STDERR "$_[0]\n"; exit 3 }
 
@@ -35,13 +35,15 @@ for my $i (0 .. $shnum - 1) {
 refuse('its vDSO has no clock_gettime') unless defined $at;
 
 # mov eax, 228; syscall; test edi, edi; jne end; add qword [rsi], OFFSET; end: ret
-my $patch = "\xb8\xe4\x00\x00\x00\x0f\x05\x85\xff\x75\x07\x48\x81\x06" . pack('l<', $offset // 0) . "\xc3";
+sub patch { "\xb8\xe4\x00\x00\x00\x0f\x05\x85\xff\x75\x07\x48\x81\x06" . pack('l<', $_[0]) . "\xc3" }
+my $patch = patch($offset // 0);
 refuse("its clock_gettime has only $size bytes") if $size < length $patch;
 # The original code is in this process, too.
 my $plain = do { open(my $own, '<:raw', '/proc/self/mem') or refuse("no memory of its own: $!");
   my ($base) = slurp('/proc/self/maps') =~ /^([0-9a-f]+)-[^\n]*\[vdso\]$/m;
   sysseek($own, hex($base) + $at - $from, 0); sysread($own, my $bytes, length $patch); $bytes };
 my $now = peek($at, length $patch);
+$now = $plain if $now eq patch(0);
 if ($mode eq 'find') { print "$stat[19]\n"; exit($now eq $plain ? 0 : refuse('its clock is skewed already')) }
 if ($mode eq 'look') { print $now eq $plain ? "plain\n" : $now eq $patch ? "skewed\n" : "other\n"; exit 0 }
 my $wanted = $mode eq 'skew' ? $patch : $plain;
@@ -62,8 +64,11 @@ for my $try (1 .. 200) {
     my $pc = (split ' ', slurp($task) // 'running')[-1];
     $inside = 1 unless $pc =~ /^0x/ && (hex($pc) < $at || hex($pc) >= $at + $size);
   }
+  # A thread of a paused or frozen process never leaves the code, but the offset can change under it.
+  my $stuck = $inside && $mode eq 'restore' && ($stood || state() ne 'T');
+  poke($at, patch(0)) if $stuck;
   poke($at, $wanted) unless $inside;
   go_on();
-  exit 0 unless $inside;
+  exit 0 if $stuck || !$inside;
 }
 refuse('a thread was in clock_gettime at every attempt');

@@ -100,3 +100,28 @@ test('rejects a skew that is too small to measure', () => {
     'clock-skew cannot change a clock by 3 s: use whole seconds, more than 4',
   );
 });
+
+test('is reverted in a process that was paused while it read the clock', async () => {
+  const { session } = await m1.tools('processes');
+  const program = readFileSync('src/faults/time/vdso.pl', 'utf8');
+  await session.must(`cat >/tmp/vdso.pl <<'END_OF_FILE'\n${program}\nEND_OF_FILE`);
+  // dd reads the clock after each byte. 228 is clock_gettime.
+  const said = await session.must(`(
+    set -e
+    dd status=progress bs=1 if=/dev/zero of=/dev/null >/dev/null 2>&1 &
+    pid=$!
+    trap 'kill -KILL $pid' EXIT
+    until [ "$(cat /proc/$pid/comm)" = dd ]; do :; done
+    vdso() { perl /tmp/vdso.pl $1 $pid $start 3600 /tmp/stopped; }
+    start=$(perl /tmp/vdso.pl find $pid)
+    vdso skew
+    for try in $(seq 200); do
+      kill -CONT $pid; sleep 0.01; kill -STOP $pid; sleep 0.01
+      if grep -q '^228 ' /proc/$pid/syscall; then echo inside; break; fi
+    done
+    vdso restore; vdso restore; vdso look
+    kill -CONT $pid
+    vdso find >/dev/null; vdso skew; vdso look
+  )`);
+  expect(said.trim().split('\n')).toEqual(['inside', 'plain', 'skewed']);
+});
