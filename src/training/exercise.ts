@@ -119,7 +119,7 @@ member stop ${name}
 peer=${peerOf(name)}
 etcdctl member remove ${id}
 rm -rf /members/${name}/data/etcd
-etcdctl member add ${name} --peer-urls=$peer${as === 'learner' ? ' --learner' : ''}
+until etcdctl member add ${name} --peer-urls=$peer${as === 'learner' ? ' --learner' : ''}; do sleep 1; done # refused until all members have been connected for 5 s
 sed -i 's/^--initial-cluster-state=.*/--initial-cluster-state=existing/' /members/${name}/flags
 ${join(name)}
 ${as === 'learner' ? `until etcdctl member promote ${id}; do sleep 1; done` : ''}`;
