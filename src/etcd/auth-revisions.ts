@@ -23,5 +23,5 @@ export async function whyWritesDiverge(
   const found = targets.flatMap(({ member }, at) =>
     revisions[at] === undefined ? [] : `${member} has ${revisions[at]}`,
   );
-  return `The members have different auth revisions, so a write could reach only some of them: ${listed(found)}. \`drill diagnose\` as root says what to do.`;
+  return `The members have different auth revisions, so a write could reach only some of them: ${listed(found)}. \`drill diagnose\` says what to do, if its etcd user has the role root.`;
 }

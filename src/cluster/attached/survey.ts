@@ -79,7 +79,7 @@ export async function withDowngrade(members: SurveyedMember[]): Promise<Surveyed
   const found = await readDowngrade({ clusterVersion: '3.5.0' }, voter?.target);
   const why =
     'no member starts again while a downgrade is enabled. `drill diagnose` says what to do';
-  const unseen = `Not checked: ${hiddenDowngrade({})}. Check that with \`drill diagnose\` as root.`;
+  const unseen = `Not checked: ${hiddenDowngrade({})}. \`drill diagnose\` checks that, if its etcd user has the role root.`;
   return members.map((each) => ({
     ...each,
     ...(found.downgradesTo && { lacks: { ...each.lacks, stop: why, start: why } }),

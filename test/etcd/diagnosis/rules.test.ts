@@ -4668,3 +4668,20 @@ test.for([
     expect(rules.authentication(state)).toMatchObject(is);
   },
 );
+
+test.each([
+  ['a change of users or roles (auth revision 7)', true],
+  ['the lease 000000000000000a', false],
+])(
+  'after the replacement of a member that lacks %s, passwords need a check: %s',
+  (lacks, isSaid) => {
+    const members = healthy.members.map((each) =>
+      each.name === 'm2'
+        ? { ...each, lacks, differsFrom: ['m1-id', 'm3-id'] }
+        : { ...each, differsFrom: ['m2-id'] },
+    );
+    const [found] = diagnose({ ...healthy, members }, ['different-data']).findings;
+    expect(found?.remedy).toContain('Most members agree');
+    expect(found?.remedy.includes('check users and passwords')).toBe(isSaid);
+  },
+);
