@@ -33,6 +33,8 @@ const manifestSchema = z.strictObject({
   storageVersion: z.string(),
   /** The member had no leader, so the latest acknowledged writes may be missing. */
   survivor: z.literal(true).optional(),
+  /** The members that did not answer when a survivor was backed up. Their files may have newer data. */
+  silentMembers: z.array(z.string()).optional(),
   /** How many keys etcd counted, but had lost from its database. */
   lostKeys: z.int().optional(),
   /** How many keys have a lease that the file lacks. */
