@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { median } from 'simple-statistics';
-import { quantity } from '../src/report/format.ts';
+import { quantity } from '../src/lib/format.ts';
 import { figureKinds, figuresOf } from '../src/report/matrix/figures.ts';
 import { readRuns } from '../src/report/matrix/results.ts';
 

@@ -13,7 +13,7 @@ import { versionAt } from '../facts/versions.ts';
 import { isOutOfSpace } from '../facts/write-gaps.ts';
 import { formatDuration } from '../lib/duration.ts';
 import { observed, type RecordedRun } from '../record/journal/recorded-run.ts';
-import { amount } from '../report/format.ts';
+import { amount } from '../lib/format.ts';
 import { defineCheck, type Findings } from './assertion.ts';
 import { explainedBy } from './evidence/explained-by.ts';
 

@@ -1,5 +1,5 @@
 import { type RecordedRun, observed } from '../record/journal/recorded-run.ts';
-import { amount } from '../report/format.ts';
+import { amount } from '../lib/format.ts';
 import { defineCheck, type Findings } from './assertion.ts';
 import { upAt } from '../facts/quorum-spans.ts';
 import { compareObjects, wrongAt } from './evidence/stale-objects.ts';

@@ -12,7 +12,7 @@ import {
 import { asJson } from '../record/journal/events.ts';
 import type { RecordedRun } from '../record/journal/recorded-run.ts';
 import type { Measurement, Verdict, Violation } from '../record/verdict.ts';
-import { amount } from '../report/format.ts';
+import { amount } from '../lib/format.ts';
 import { explanationIn } from './evidence/explained-by.ts';
 
 /** A check on a recorded run. `judge` reads only the record, so judging a saved run again gives the same verdict. */

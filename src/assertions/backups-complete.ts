@@ -6,7 +6,7 @@ import {
   type Observed,
   type RecordedRun,
 } from '../record/journal/recorded-run.ts';
-import { amount, sentenceCase } from '../report/format.ts';
+import { amount, sentenceCase } from '../lib/format.ts';
 import { describeOperation, defineCheck, type Findings } from './assertion.ts';
 import { differences } from './evidence/differences.ts';
 import { effectsOf, inRange } from './evidence/effects.ts';

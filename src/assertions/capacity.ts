@@ -15,7 +15,7 @@ import {
   type RecordedRun,
 } from '../record/journal/recorded-run.ts';
 import type { Measurement } from '../record/verdict.ts';
-import { bytes, count, duration, quantity } from '../report/format.ts';
+import { bytes, count, duration, quantity } from '../lib/format.ts';
 import { defineCheck, durationOption, type Findings, measurement } from './assertion.ts';
 import { exitReason } from './evidence/exit-reason.ts';
 import { mostOfOthers } from './evidence/stalls.ts';

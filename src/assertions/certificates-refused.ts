@@ -2,7 +2,7 @@ import { hasFlaw } from '../etcd/releases/releases.ts';
 import { versionAt } from '../facts/versions.ts';
 import { listed } from '../lib/listed.ts';
 import { type RecordedRun, observed, type Observed } from '../record/journal/recorded-run.ts';
-import { amount } from '../report/format.ts';
+import { amount } from '../lib/format.ts';
 import { defineCheck, type Findings } from './assertion.ts';
 import { explainedBy } from './evidence/explained-by.ts';
 

@@ -3,7 +3,7 @@ import { formatDuration } from '../lib/duration.ts';
 import { acknowledgedWrite } from '../record/history/operation.ts';
 import { eventsOf, observed, type RecordedRun } from '../record/journal/recorded-run.ts';
 import type { Measurement } from '../record/verdict.ts';
-import { amount } from '../report/format.ts';
+import { amount } from '../lib/format.ts';
 import { defineCheck, durationOption, type Findings, measurement } from './assertion.ts';
 import { votersAt } from '../facts/cluster.ts';
 import { electionsOf, wasAskedFor } from '../facts/elections.ts';

@@ -5,7 +5,7 @@ import { formatDuration } from '../lib/duration.ts';
 import { epochTitle, epochsOf, type Epoch } from '../record/history/epoch.ts';
 import type { RecordedRun } from '../record/journal/recorded-run.ts';
 import type { Measurement, Violation } from '../record/verdict.ts';
-import { amount } from '../report/format.ts';
+import { amount } from '../lib/format.ts';
 import { defineCheck, durationOption, type Findings, measurement } from './assertion.ts';
 import { rpoMs, tellLeftBehind, violationsOf } from './evidence/left-behind.ts';
 import { startsForObjects } from './evidence/reused-revisions.ts';

@@ -11,7 +11,7 @@ import { lengthOf, partsOutside } from '../facts/write-gaps.ts';
 import { type Duration, durationMs, formatDuration } from '../lib/duration.ts';
 import { acknowledgedWrite } from '../record/history/operation.ts';
 import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
-import { amount } from '../report/format.ts';
+import { amount } from '../lib/format.ts';
 import { defineCheck, durationOption, type Findings, measurement } from './assertion.ts';
 import { votersAt } from '../facts/cluster.ts';
 import { fsyncTimes } from './evidence/fsync-times.ts';

@@ -10,7 +10,7 @@ import {
 import { formatDuration } from '../lib/duration.ts';
 import type { RecordedRun } from '../record/journal/recorded-run.ts';
 import type { Measurement } from '../record/verdict.ts';
-import { sentenceCase } from '../report/format.ts';
+import { sentenceCase } from '../lib/format.ts';
 import { defineCheck, type Findings, withinOption, measurement } from './assertion.ts';
 import { tooLate } from './evidence/stalls.ts';
 

@@ -1,7 +1,7 @@
 import type { BareFinding, Finding, PropertyName, PropertyResult } from '../checker/result.ts';
 import type { RecordedRun } from '../record/journal/recorded-run.ts';
 import type { Violation } from '../record/verdict.ts';
-import { amount, sentenceCase } from '../report/format.ts';
+import { amount, sentenceCase } from '../lib/format.ts';
 import { type Assertion, conclude, type Findings, signed } from './assertion.ts';
 import { knownBugsIn } from './evidence/explained-by.ts';
 import { propertiesOf } from './evidence/properties.ts';

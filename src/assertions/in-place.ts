@@ -1,6 +1,6 @@
 import { faultsOf } from '../facts/faults.ts';
 import { observed, type RecordedRun } from '../record/journal/recorded-run.ts';
-import { amount } from '../report/format.ts';
+import { amount } from '../lib/format.ts';
 import { defineCheck, type Findings } from './assertion.ts';
 
 /**

@@ -1,6 +1,6 @@
 import { observed, type RecordedRun } from '../record/journal/recorded-run.ts';
 import { knownObjects } from '../record/objects.ts';
-import { amount } from '../report/format.ts';
+import { amount } from '../lib/format.ts';
 import { defineCheck, type Findings } from './assertion.ts';
 import { compareObjects, wrongAt } from './evidence/stale-objects.ts';
 

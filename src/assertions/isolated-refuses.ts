@@ -3,7 +3,7 @@ import { listed } from '../lib/listed.ts';
 import { isLinearizableRead, isWrite } from '../record/history/operation.ts';
 import type { RecordedRun } from '../record/journal/recorded-run.ts';
 import type { Violation } from '../record/verdict.ts';
-import { amount } from '../report/format.ts';
+import { amount } from '../lib/format.ts';
 import { describeOperation, defineCheck, type Findings } from './assertion.ts';
 import { type IsolatedOperation, isolationsOf, whileIsolated } from './evidence/isolation.ts';
 

@@ -1,7 +1,7 @@
 import { listed } from '../lib/listed.ts';
 import { observed, type Observed, type RecordedRun } from '../record/journal/recorded-run.ts';
 import type { Violation } from '../record/verdict.ts';
-import { amount } from '../report/format.ts';
+import { amount } from '../lib/format.ts';
 import { defineCheck, type Findings } from './assertion.ts';
 import { tooLate } from './evidence/stalls.ts';
 import { readingAll } from './evidence/unreadable.ts';

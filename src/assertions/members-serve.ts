@@ -9,7 +9,7 @@ import { formatDuration } from '../lib/duration.ts';
 import { listed } from '../lib/listed.ts';
 import { isLinearizableRead, isWrite, type Operation } from '../record/history/operation.ts';
 import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
-import { amount, count } from '../report/format.ts';
+import { amount, count } from '../lib/format.ts';
 import { atTime, defineCheck, durationOption, type Findings } from './assertion.ts';
 import { nextStrikeMs } from './evidence/depositions.ts';
 import { tooLate } from './evidence/stalls.ts';

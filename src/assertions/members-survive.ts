@@ -6,7 +6,7 @@ import { versionAt } from '../facts/versions.ts';
 import { listed } from '../lib/listed.ts';
 import type { JournalEventOf } from '../record/journal/events.ts';
 import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
-import { amount } from '../report/format.ts';
+import { amount } from '../lib/format.ts';
 import { atTime, defineCheck, type Findings } from './assertion.ts';
 import { couldNotRejoin, noticedDamage, wasCaused, wasRemoved } from './evidence/caused-exits.ts';
 import { exitReason } from './evidence/exit-reason.ts';

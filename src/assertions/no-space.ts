@@ -7,7 +7,7 @@ import { listed } from '../lib/listed.ts';
 import type { Operation } from '../record/history/operation.ts';
 import { observed, type RecordedRun } from '../record/journal/recorded-run.ts';
 import type { Violation } from '../record/verdict.ts';
-import { amount, sentenceCase } from '../report/format.ts';
+import { amount, sentenceCase } from '../lib/format.ts';
 import {
   atTime,
   describeOperation,

@@ -10,7 +10,7 @@ import { formatDuration } from '../lib/duration.ts';
 import { observed, type RecordedRun } from '../record/journal/recorded-run.ts';
 import type { Objects } from '../record/objects.ts';
 import type { Violation } from '../record/verdict.ts';
-import { amount } from '../report/format.ts';
+import { amount } from '../lib/format.ts';
 import { defineCheck, type Findings, measurement } from './assertion.ts';
 import { startsForObjects } from './evidence/reused-revisions.ts';
 

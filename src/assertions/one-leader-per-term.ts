@@ -5,7 +5,7 @@ import { epochAt, epochTitle } from '../record/history/epoch.ts';
 import type { JournalEventOf } from '../record/journal/events.ts';
 import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
 import type { Violation } from '../record/verdict.ts';
-import { amount } from '../report/format.ts';
+import { amount } from '../lib/format.ts';
 import { atTime, defineCheck, type Findings } from './assertion.ts';
 
 /**

@@ -8,7 +8,7 @@ import { listed } from '../lib/listed.ts';
 import type { Operation } from '../record/history/operation.ts';
 import { type Observed, observed, type RecordedRun } from '../record/journal/recorded-run.ts';
 import type { Measurement } from '../record/verdict.ts';
-import { amount } from '../report/format.ts';
+import { amount } from '../lib/format.ts';
 import { atTime, defineCheck, durationOption, type Findings, measurement } from './assertion.ts';
 import { defragmentations } from './evidence/defragmentations.ts';
 import { nextStrikeMs } from './evidence/depositions.ts';

@@ -6,7 +6,7 @@ import { formatDuration } from '../lib/duration.ts';
 import { listed } from '../lib/listed.ts';
 import { isSerializableRead } from '../record/history/operation.ts';
 import { eventsOf, observed, type RecordedRun } from '../record/journal/recorded-run.ts';
-import { amount } from '../report/format.ts';
+import { amount } from '../lib/format.ts';
 import { describeOperation, defineCheck, type Findings } from './assertion.ts';
 import { wasCaused } from './evidence/caused-exits.ts';
 import { type IsolatedOperation, whileIsolated } from './evidence/isolation.ts';

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { listed } from '../lib/listed.ts';
 import { observed, type RecordedRun } from '../record/journal/recorded-run.ts';
-import { bytes } from '../report/format.ts';
+import { bytes } from '../lib/format.ts';
 import { defineCheck, type Findings, measurement } from './assertion.ts';
 import { defragmentations } from './evidence/defragmentations.ts';
 

@@ -6,7 +6,7 @@ import { firstStopOf } from '../facts/stops.ts';
 import { formatDuration } from '../lib/duration.ts';
 import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
 import type { Violation } from '../record/verdict.ts';
-import { amount } from '../report/format.ts';
+import { amount } from '../lib/format.ts';
 import { atTime, defineCheck, type Findings } from './assertion.ts';
 import { depositions, effectsUntil, isElectionDue, leaderBefore } from './evidence/depositions.ts';
 import { hasPreVote, needless } from './evidence/election-bound.ts';

@@ -5,7 +5,7 @@ import { listed } from '../lib/listed.ts';
 import { wrote, type Operation } from '../record/history/operation.ts';
 import { eventsOf, observed, type RecordedRun } from '../record/journal/recorded-run.ts';
 import type { Violation } from '../record/verdict.ts';
-import { amount } from '../report/format.ts';
+import { amount } from '../lib/format.ts';
 import { describeOperation, defineCheck, type Findings } from './assertion.ts';
 import { exitReason, isAboutSystem } from './evidence/exit-reason.ts';
 

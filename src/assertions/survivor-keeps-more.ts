@@ -4,7 +4,7 @@ import { formatDuration } from '../lib/duration.ts';
 import { type EpochStart, epochsOf } from '../record/history/epoch.ts';
 import type { RecordedRun } from '../record/journal/recorded-run.ts';
 import type { Measurement } from '../record/verdict.ts';
-import { amount } from '../report/format.ts';
+import { amount } from '../lib/format.ts';
 import { defineCheck, type Findings, measurement } from './assertion.ts';
 import { isAbandoned, rpoMs } from './evidence/left-behind.ts';
 import { startsForObjects } from './evidence/reused-revisions.ts';

@@ -11,7 +11,7 @@ import {
 } from '../facts/write-gaps.ts';
 import { formatDuration, type Duration } from '../lib/duration.ts';
 import type { RecordedRun } from '../record/journal/recorded-run.ts';
-import { amount } from '../report/format.ts';
+import { amount } from '../lib/format.ts';
 import {
   type Assertion,
   defineCheck,

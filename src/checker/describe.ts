@@ -1,4 +1,4 @@
-import { milliseconds } from '../report/format.ts';
+import { milliseconds } from '../lib/format.ts';
 import {
   askedInEtcd,
   kept,

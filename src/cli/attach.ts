@@ -24,7 +24,7 @@ import { faultKinds } from '../faults/registry.ts';
 import { quoted } from '../lib/advice.ts';
 import { DrillError, explained } from '../lib/errors.ts';
 import { readParameters } from '../lib/parameters.ts';
-import { amount, visible } from '../report/format.ts';
+import { amount, visible } from '../lib/format.ts';
 import { settled } from '../run/cells.ts';
 import { everyBuiltIn, loadScenarios } from '../run/load-scenarios.ts';
 import { type AccessFlags, accessFlags, readEndpoints, readTargets } from './access.ts';

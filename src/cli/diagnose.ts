@@ -19,7 +19,7 @@ import { readV2Keys } from '../etcd/upgrade/read-v2-keys.ts';
 import { DrillError, type ExitCode, exitCode, explained } from '../lib/errors.ts';
 import { readText } from '../lib/read-text.ts';
 import { describeIssue } from '../lib/schema-issue.ts';
-import { visible } from '../report/format.ts';
+import { visible } from '../lib/format.ts';
 import { accessFlags, on, readTargets } from './access.ts';
 import { command, json } from './command.ts';
 import { brokenText, diagnosisText } from './diagnose/diagnosis-text.ts';

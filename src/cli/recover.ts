@@ -23,7 +23,7 @@ import type { Silence } from '../etcd/explain-silence.ts';
 import { type Answer, askStatus, firstVoter, isAnswer } from '../etcd/locate-member.ts';
 import { countKeys } from '../etcd/read-keys.ts';
 import { DrillError, exitCode } from '../lib/errors.ts';
-import { visible } from '../report/format.ts';
+import { visible } from '../lib/format.ts';
 import { accessFlags, on, readTargets } from './access.ts';
 import { command } from './command.ts';
 import { commandLine } from './command-line.ts';

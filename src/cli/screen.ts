@@ -1,4 +1,4 @@
-import { visible } from '../report/format.ts';
+import { visible } from '../lib/format.ts';
 import type { Screen } from '../report/formats/reporter.ts';
 
 /** How drill was started, for commands that people paste: the wrapper and the package set it. */

@@ -29,7 +29,7 @@ import { advice } from '../lib/advice.ts';
 import { formatDuration } from '../lib/duration.ts';
 import { DrillError, exitCode } from '../lib/errors.ts';
 import { lacksKeys } from '../report/lacks-keys.ts';
-import { visible } from '../report/format.ts';
+import { visible } from '../lib/format.ts';
 import { type Cell, etcdSettings, settled } from '../run/cells.ts';
 import { loginOf } from './diagnose/login.ts';
 import type { Images } from './prepare-engine.ts';

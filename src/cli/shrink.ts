@@ -10,7 +10,7 @@ import { fromHere } from '../lib/from-here.ts';
 import { listed } from '../lib/listed.ts';
 import { readRun } from '../record/journal/read.ts';
 import type { Sequence } from '../record/sequence.ts';
-import { amount } from '../report/format.ts';
+import { amount } from '../lib/format.ts';
 import type { RunJson } from '../report/formats/run-json.ts';
 import { readResult } from '../report/matrix/results.ts';
 import { runCell } from '../run/run-cell.ts';

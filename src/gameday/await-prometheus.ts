@@ -1,5 +1,5 @@
 import { aborted } from '../lib/wait.ts';
-import { duration } from '../report/format.ts';
+import { duration } from '../lib/format.ts';
 import type { Reading } from './conditions.ts';
 import { tooOld } from './data-age.ts';
 import type { Gap } from './judge-day.ts';

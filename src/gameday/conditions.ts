@@ -1,6 +1,6 @@
 import { durationMs } from '../lib/duration.ts';
 import { messageOf } from '../lib/errors.ts';
-import { duration } from '../report/format.ts';
+import { duration } from '../lib/format.ts';
 import {
   type Behind,
   causeOf,

@@ -2,7 +2,7 @@ import type { Recorded } from '../alerts/prometheus.ts';
 import { type Delay, delaysOf, selectorsOf } from '../alerts/promql.ts';
 import { promSeconds } from '../alerts/read-rules.ts';
 import { rulesBehind } from '../alerts/recording-rule.ts';
-import { duration } from '../report/format.ts';
+import { duration } from '../lib/format.ts';
 import { allRules, asRecorded, isAlerts, recordedBehind, rulesFor } from './alert-rules.ts';
 import type { Condition } from './plan.ts';
 import { queryOffsets } from './query-offsets.ts';

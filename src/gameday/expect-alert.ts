@@ -1,5 +1,5 @@
 import { durationMs } from '../lib/duration.ts';
-import { duration } from '../report/format.ts';
+import { duration } from '../lib/format.ts';
 import { type Reading, silentWithoutRule } from './conditions.ts';
 import type { Disturbance } from './disturbances.ts';
 import { type StageEnd, united } from './judge-day.ts';

@@ -1,5 +1,5 @@
 import { exitCode } from '../lib/errors.ts';
-import { sentenceCase } from '../report/format.ts';
+import { sentenceCase } from '../lib/format.ts';
 import type { Reading } from './conditions.ts';
 import { byGap, type Day } from './day.ts';
 import type { ScrapeGap } from './scrape-gap.ts';

@@ -1,5 +1,5 @@
 import { fetchWithLogin } from '../lib/fetch-with-login.ts';
-import { visible } from '../report/format.ts';
+import { visible } from '../lib/format.ts';
 import type { Plan } from './plan.ts';
 
 const withinMs = 10_000;

@@ -1,5 +1,5 @@
 import type { Look } from '../report/looks.ts';
-import { duration, instant, sentenceCase } from '../report/format.ts';
+import { duration, instant, sentenceCase } from '../lib/format.ts';
 import { lanesSection } from '../report/page/charts/lanes.ts';
 import { document, html, lines, type Safe, figureList, row, table } from '../report/page/html.ts';
 import { byGap, checklist, type Day, followUps, noteKinds, reactions } from './day.ts';

@@ -15,7 +15,7 @@ import { retryWithin } from '../lib/wait.ts';
 import type { JournalEvent } from '../record/journal/events.ts';
 import { emptyHistory } from '../record/journal/read.ts';
 import { recordedRun } from '../record/journal/recorded-run.ts';
-import { duration, sentenceCase } from '../report/format.ts';
+import { duration, sentenceCase } from '../lib/format.ts';
 import { defaultReporterFlags } from '../report/formats/create.ts';
 import { readResult } from '../report/matrix/results.ts';
 import { type CellEnd, runCell } from '../run/run-cell.ts';

@@ -7,7 +7,7 @@ import { advice } from '../lib/advice.ts';
 import { DrillError, exitCode, messageOf } from '../lib/errors.ts';
 import { drillVersion } from '../lib/version.ts';
 import { sleep } from '../lib/wait.ts';
-import { sentenceCase } from '../report/format.ts';
+import { sentenceCase } from '../lib/format.ts';
 import { whyBlind } from './cannot-fire.ts';
 import { read } from './conditions.ts';
 import { dataAgeMs } from './data-age.ts';

@@ -3,7 +3,7 @@ import { query, queryBy, queryRange, type Recorded } from '../alerts/prometheus.
 import { matchersOf, metricOf, rangesOf, selectorsOf } from '../alerts/promql.ts';
 import { rulesBehind } from '../alerts/recording-rule.ts';
 import { messageOf } from '../lib/errors.ts';
-import { amount, duration } from '../report/format.ts';
+import { amount, duration } from '../lib/format.ts';
 import { isAlerts, namedBy, rulesNamedIn, rulesReadBy } from './alert-rules.ts';
 import type { Condition } from './plan.ts';
 import { restartWithin } from './restart-gap.ts';

@@ -1,6 +1,6 @@
 import { median } from 'simple-statistics';
 import { queryRange } from '../alerts/prometheus.ts';
-import { duration } from '../report/format.ts';
+import { duration } from '../lib/format.ts';
 import type { ScrapeGap, Span } from './scrape-gap.ts';
 
 type Range = Parameters<typeof queryRange>[2];

@@ -1,6 +1,6 @@
 import { quoted } from '../lib/advice.ts';
 import { DrillError } from '../lib/errors.ts';
-import { visible } from '../report/format.ts';
+import { visible } from '../lib/format.ts';
 import { zoneProblem } from './find-mistakes.ts';
 import { variablesIn } from './notify.ts';
 import { type Plan, slugOf } from './plan.ts';

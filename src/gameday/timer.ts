@@ -1,6 +1,6 @@
 import { Cron } from 'croner';
 import { DrillError } from '../lib/errors.ts';
-import { twoDigits } from '../report/format.ts';
+import { twoDigits } from '../lib/format.ts';
 
 /** When a plan runs, in numbers, in its own time zone. */
 export interface Times {

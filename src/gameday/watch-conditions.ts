@@ -1,5 +1,5 @@
 import { isScalar } from '../alerts/is-scalar.ts';
-import { duration } from '../report/format.ts';
+import { duration } from '../lib/format.ts';
 import type { LookBack, Reading } from './conditions.ts';
 import { stopReason, united, withReading } from './judge-day.ts';
 import { type Condition, conditionTitle } from './plan.ts';

@@ -7,7 +7,7 @@ import {
   type Result,
   singleRequests,
 } from '../record/history/operation.ts';
-import { cutMiddle } from './format.ts';
+import { cutMiddle } from '../lib/format.ts';
 
 /** Kind of an operation in diagrams. */
 export function kindOf(operation: Operation): 'write' | 'read' | 'other' {

@@ -11,7 +11,7 @@ import { retryWithin } from '../lib/wait.ts';
 import { keyNames, requestSource } from '../load/requests.ts';
 import { processorShare, sendAtPace } from '../load/send-at-pace.ts';
 import { type LoadSpec, type LoadSpecInput, loadSpec } from '../load/spec.ts';
-import { bytes } from '../report/format.ts';
+import { bytes } from '../lib/format.ts';
 import type { Stage } from '../run/stage.ts';
 
 /** The result of one load step. */

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Cluster } from '../cluster/cluster.ts';
-import { count } from '../report/format.ts';
+import { count } from '../lib/format.ts';
 import type { Answer } from './desk.ts';
 import { examine, type Patient, readMissing } from './examine.ts';
 import { type Exercise, filled, type Names, type Situation } from './exercise.ts';

@@ -1,4 +1,4 @@
-import { amount, duration, count } from '../report/format.ts';
+import { amount, duration, count } from '../lib/format.ts';
 import type { CheckLine } from './judge.ts';
 import { fateText } from './missing-writes.ts';
 import {

@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
 import { supports } from '../etcd/releases/features.ts';
-import { bytes } from '../report/format.ts';
+import { bytes } from '../lib/format.ts';
 
 /** The files of a running etcd. All paths are as the member sees them, with links resolved. */
 export interface RunningFiles {

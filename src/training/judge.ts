@@ -1,6 +1,6 @@
 import type { MemberInfo } from '../etcd/admin-answers.ts';
 import { listed, nameList } from '../lib/listed.ts';
-import { count, duration } from '../report/format.ts';
+import { count, duration } from '../lib/format.ts';
 import { fateText, type MissingWrites } from './missing-writes.ts';
 import { changesAtNextStart, flagValues, type NextStart } from './next-start.ts';
 import { unsafeFlags } from './unsafe-flags.ts';

@@ -1,4 +1,4 @@
-import { duration, instant, sentenceCase } from '../report/format.ts';
+import { duration, instant, sentenceCase } from '../lib/format.ts';
 import { lanesSection } from '../report/page/charts/lanes.ts';
 import {
   document,

@@ -3,7 +3,7 @@ import { text } from 'node:stream/consumers';
 import { setTimeout as pause } from 'node:timers/promises';
 import { runInteractively } from '../docker/terminal.ts';
 import { formatDuration } from '../lib/duration.ts';
-import { count } from '../report/format.ts';
+import { count } from '../lib/format.ts';
 import { filled, type Procedure, type WrongFix } from './exercise.ts';
 import { type Training, type TrainingPlan, withTraining } from './training.ts';
 

@@ -3,7 +3,7 @@ import { elects } from '../../src/assertions/elects.ts';
 import { exercised } from '../../src/assertions/exercised.ts';
 import { recoversWithin } from '../../src/assertions/recovers-within.ts';
 import { formatDuration } from '../../src/lib/duration.ts';
-import { quantity } from '../../src/report/format.ts';
+import { quantity } from '../../src/lib/format.ts';
 import { annotations, stepSummary } from '../../src/report/formats/github.ts';
 import { junitXml } from '../../src/report/formats/junit.ts';
 import { runJsonOf } from '../../src/report/formats/run-json.ts';

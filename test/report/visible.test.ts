@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { visible } from '../../src/report/format.ts';
+import { visible } from '../../src/lib/format.ts';
 
 test.each([
   ['plain text, ümläuts, 漢字', 'plain text, ümläuts, 漢字'],

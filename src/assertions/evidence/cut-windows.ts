@@ -4,7 +4,7 @@ import { faultsOf, type Fault } from '../../facts/faults.ts';
 import { epochTitle } from '../../record/history/epoch.ts';
 import type { Cut } from '../../record/journal/events.ts';
 import { eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts';
-import { sentenceCase } from '../../report/format.ts';
+import { sentenceCase } from '../../lib/format.ts';
 import { goneMs, otherStops } from './other-stops.ts';
 import { effectAt } from '../../facts/cluster.ts';
 import { deposedBy, leaderAfter, type Led, stillDue } from './phase-leader.ts';

@@ -2,7 +2,7 @@ import { formatDuration } from '../../lib/duration.ts';
 import { epochTitle, type Epoch } from '../../record/history/epoch.ts';
 import type { Operation } from '../../record/history/operation.ts';
 import type { Violation } from '../../record/verdict.ts';
-import { amount } from '../../report/format.ts';
+import { amount } from '../../lib/format.ts';
 import { atTime, describeOperation } from '../assertion.ts';
 import type { EventLog } from './event-log.ts';
 import type { FinalRead } from './final-read.ts';

@@ -3,7 +3,7 @@ import { epochTitle } from '../../record/history/epoch.ts';
 import type { RecordedRun } from '../../record/journal/recorded-run.ts';
 import { agreesWithinMs, type Objects } from '../../record/objects.ts';
 import type { Violation } from '../../record/verdict.ts';
-import { amount } from '../../report/format.ts';
+import { amount } from '../../lib/format.ts';
 import { tooLate } from './stalls.ts';
 
 interface Shown {

@@ -1,7 +1,7 @@
 import { firstRevision, type Epoch } from '../../record/history/epoch.ts';
 import type { Operation } from '../../record/history/operation.ts';
 import type { Violation } from '../../record/verdict.ts';
-import { amount, sentenceCase } from '../../report/format.ts';
+import { amount, sentenceCase } from '../../lib/format.ts';
 import { describeOperation } from '../assertion.ts';
 import { alteredKeys, differences } from './differences.ts';
 import { withDroppedEvents } from './dropped-events.ts';

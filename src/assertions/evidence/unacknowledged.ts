@@ -1,5 +1,5 @@
 import { type Operation, wrote, isWrite, singleRequests } from '../../record/history/operation.ts';
-import { sentenceCase } from '../../report/format.ts';
+import { sentenceCase } from '../../lib/format.ts';
 import { describeOperation } from '../assertion.ts';
 import { putsOf } from './effects.ts';
 import type { EventLog } from './event-log.ts';

@@ -1,5 +1,5 @@
 import { eventsOf, observed, type RecordedRun } from '../../record/journal/recorded-run.ts';
-import { amount } from '../../report/format.ts';
+import { amount } from '../../lib/format.ts';
 import type { Findings } from '../assertion.ts';
 
 /** Makes a check inconclusive if it had to leave out observations of this name, because one may be the failure. */

@@ -1,4 +1,4 @@
-import { bytes, visible } from '../../report/format.ts';
+import { bytes, visible } from '../../lib/format.ts';
 import type { Difference } from '../compare/compare-keyspace.ts';
 import type { StoredKeyValue } from '../snapshot/key-value.ts';
 import { prefixOf } from '../snapshot/prefixes.ts';

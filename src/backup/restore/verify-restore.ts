@@ -5,7 +5,7 @@ import type { EtcdClient } from '../../etcd/client.ts';
 import { readKeys } from '../../etcd/read-keys.ts';
 import { restoreAgain } from '../../etcd/stale-entries.ts';
 import { DrillError, exitCode, messageOf } from '../../lib/errors.ts';
-import { amount } from '../../report/format.ts';
+import { amount } from '../../lib/format.ts';
 import { type Comparison, compareKeyspace } from '../compare/compare-keyspace.ts';
 import { fingerprint, FingerprintSet } from '../snapshot/fingerprints.ts';
 import type { SnapshotSummary } from '../snapshot/open-snapshot.ts';

@@ -10,7 +10,7 @@ import { hashInTurn, mostHashedBytes } from '../../etcd/hash-in-turn.ts';
 import { isProxy } from '../../etcd/is-proxy.ts';
 import { DrillError, exitCode, messageOf } from '../../lib/errors.ts';
 import { listed } from '../../lib/listed.ts';
-import { amount, bytes, visible } from '../../report/format.ts';
+import { amount, bytes, visible } from '../../lib/format.ts';
 import type { SnapshotSummary } from '../snapshot/open-snapshot.ts';
 import { readRevisions } from './acknowledged.ts';
 

@@ -2,7 +2,7 @@ import { existsSync, statSync } from 'node:fs';
 import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { codeOf, DrillError, type ExitCode, explained, messageOf } from '../../lib/errors.ts';
-import { amount, count } from '../../report/format.ts';
+import { amount, count } from '../../lib/format.ts';
 import { openSnapshot } from '../snapshot/open-snapshot.ts';
 import { isWhole, manifestPath, readManifest, type Manifest } from './manifest.ts';
 import { hasSameOrigin } from './same-origin.ts';

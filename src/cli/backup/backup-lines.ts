@@ -3,7 +3,7 @@ import { cancelDowngrade } from '../../backup/snapshot/refuse-newer.ts';
 import type { DataComparison } from '../../backup/take/compare-data.ts';
 import type { Manifest } from '../../backup/take/manifest.ts';
 import { listed } from '../../lib/listed.ts';
-import { amount } from '../../report/format.ts';
+import { amount } from '../../lib/format.ts';
 import { lacksKeys } from '../../report/lacks-keys.ts';
 
 export function backupLine(manifest: Manifest): string {

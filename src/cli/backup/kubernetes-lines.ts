@@ -1,5 +1,5 @@
 import type { Kubernetes } from '../../backup/snapshot/kubernetes.ts';
-import { amount, count, visible } from '../../report/format.ts';
+import { amount, count, visible } from '../../lib/format.ts';
 import { sizeText } from './backup-lines.ts';
 
 const mostResources = 3;

@@ -1,7 +1,7 @@
 import type { Backup } from '../../backup/take/take-backup.ts';
 import { restoreAgain } from '../../etcd/stale-entries.ts';
 import { DrillError, exitCode } from '../../lib/errors.ts';
-import { amount } from '../../report/format.ts';
+import { amount } from '../../lib/format.ts';
 import { lacksKeys } from '../../report/lacks-keys.ts';
 import {
   backupLine,

@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 import { type VerifiedBackup, verifyBackup } from '../../backup/take/verify-backup.ts';
 import { command, json } from '../command.ts';
 import { exitCode } from '../../lib/errors.ts';
-import { amount } from '../../report/format.ts';
+import { amount } from '../../lib/format.ts';
 import { print, say } from '../screen.ts';
 import { skipHashCheck } from '../restore/restore-flags.ts';
 import {

@@ -1,7 +1,7 @@
 import { type Diagnosis, type RatedProblem, speedRules } from '../../etcd/diagnosis/diagnose.ts';
 import type { ClusterState } from '../../etcd/diagnosis/state.ts';
 import { listed } from '../../lib/listed.ts';
-import { amount, sentenceCase } from '../../report/format.ts';
+import { amount, sentenceCase } from '../../lib/format.ts';
 import { hanging, wrapped } from '../../report/formats/terminal/layout.ts';
 import { program } from '../screen.ts';
 import { asRoot } from './as-root.ts';

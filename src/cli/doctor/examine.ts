@@ -6,7 +6,7 @@ import { defaultEtcdVersion, publishedImages } from '../../docker/images/etcd-ve
 import { findImage } from '../../docker/images/find-or-build.ts';
 import { toolboxRecipe } from '../../docker/images/toolbox-recipe.ts';
 import { messageOf } from '../../lib/errors.ts';
-import { amount } from '../../report/format.ts';
+import { amount } from '../../lib/format.ts';
 import { type DoctorLine, type ProbeContext, tryScript } from './doctor-line.ts';
 import { kernelFeatures, probeFeature } from './kernel-features.ts';
 

@@ -16,7 +16,7 @@ import { findMistakes } from '../../gameday/find-mistakes.ts';
 import { nextDates } from '../../gameday/next-dates.ts';
 import { connectEngine } from '../../docker/connect-engine.ts';
 import { exitCode, messageOf } from '../../lib/errors.ts';
-import { amount, duration } from '../../report/format.ts';
+import { amount, duration } from '../../lib/format.ts';
 import { command } from '../command.ts';
 import { loginOf } from '../diagnose/login.ts';
 import { membersIn, requireBackup, specOf } from '../shared-cluster.ts';

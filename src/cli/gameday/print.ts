@@ -1,4 +1,4 @@
-import { visible } from '../../report/format.ts';
+import { visible } from '../../lib/format.ts';
 import { screen } from '../screen.ts';
 
 /** Prints one line, in which text of people and clusters stays text. */

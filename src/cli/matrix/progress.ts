@@ -1,4 +1,4 @@
-import { duration, visible } from '../../report/format.ts';
+import { duration, visible } from '../../lib/format.ts';
 import type { ReporterContext } from '../../report/formats/reporter.ts';
 import { layoutOf, toneStyle } from '../../report/formats/terminal/layout.ts';
 import { liveScreen } from '../../report/formats/terminal/live.ts';

@@ -5,7 +5,7 @@ import { dayFile } from '../../gameday/write-report.ts';
 import { explained } from '../../lib/errors.ts';
 import { readText } from '../../lib/read-text.ts';
 import { type Plan, planFile, plannedSeeds, readPlan } from '../../record/plan.ts';
-import { amount } from '../../report/format.ts';
+import { amount } from '../../lib/format.ts';
 import { type EarlierResult, isIn, readEarlier } from '../../report/matrix/earlier-results.ts';
 import type { Finding, MergeInputs, NamedRun } from '../../report/matrix/merge-inputs.ts';
 import {

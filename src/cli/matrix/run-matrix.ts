@@ -13,7 +13,7 @@ import {
   planFile,
   readPlan,
 } from '../../record/plan.ts';
-import { amount } from '../../report/format.ts';
+import { amount } from '../../lib/format.ts';
 import { createReporters } from '../../report/formats/create.ts';
 import { judgeAccepted } from '../../report/matrix/accepted.ts';
 import { needsMoreRuns } from '../../report/matrix/comparison-text.ts';

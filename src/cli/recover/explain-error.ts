@@ -9,7 +9,7 @@ import { revisionToCompact } from '../../etcd/diagnosis/revision-to-compact.ts';
 import { findMembers } from '../../etcd/find-members.ts';
 import { askStatus, isAnswer } from '../../etcd/locate-member.ts';
 import { DrillError, messageOf } from '../../lib/errors.ts';
-import { sentenceCase } from '../../report/format.ts';
+import { sentenceCase } from '../../lib/format.ts';
 
 /**
  * What to do about an error of etcd while keys are taken from `revision`, or else from a backup. `login` is how `etcdctl`

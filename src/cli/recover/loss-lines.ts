@@ -1,7 +1,7 @@
 import type { Losses } from '../../backup/recover/lost-keys.ts';
 import type { UnfitNamespace } from '../../backup/recover/namespaces.ts';
 import type { WrittenBack } from '../../backup/recover/write-back.ts';
-import { amount, count, visible } from '../../report/format.ts';
+import { amount, count, visible } from '../../lib/format.ts';
 
 interface Plan {
   readonly revision: number;

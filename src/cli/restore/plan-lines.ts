@@ -10,7 +10,7 @@ import type { VerifiedBackup } from '../../backup/take/verify-backup.ts';
 import { defaultQuotaBytes } from '../../etcd/quota.ts';
 import { canBump, usualBump } from '../../etcd/restore-tool.ts';
 import { quoted } from '../../lib/advice.ts';
-import { amount } from '../../report/format.ts';
+import { amount } from '../../lib/format.ts';
 import { ageText, lostLines, sizeText } from '../backup/backup-lines.ts';
 import { kubernetesLines } from '../backup/kubernetes-lines.ts';
 import { rawRisks } from '../backup/verify.ts';

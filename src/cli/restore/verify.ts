@@ -5,7 +5,7 @@ import { openClient } from '../../etcd/client.ts';
 import { exitCode } from '../../lib/errors.ts';
 import { ifStale, looksStale } from '../../etcd/stale-entries.ts';
 import { listed } from '../../lib/listed.ts';
-import { amount, count, visible } from '../../report/format.ts';
+import { amount, count, visible } from '../../lib/format.ts';
 import { accessFlags, on, readTargets } from '../access.ts';
 import { say } from '../screen.ts';
 import { restoreAgain } from '../../etcd/stale-entries.ts';

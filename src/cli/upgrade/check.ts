@@ -14,7 +14,7 @@ import { readV2Keys } from '../../etcd/upgrade/read-v2-keys.ts';
 import { confirmedV2Keys } from '../../etcd/upgrade/rules/v2-data.ts';
 import { exitCode } from '../../lib/errors.ts';
 import { readValue } from '../../lib/parameters.ts';
-import { visible } from '../../report/format.ts';
+import { visible } from '../../lib/format.ts';
 import { accessFlags, on, readTargets } from '../access.ts';
 import { command } from '../command.ts';
 import { loginOf } from '../diagnose/login.ts';

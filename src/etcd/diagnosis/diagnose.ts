@@ -1,6 +1,6 @@
 import { nameList } from '../../lib/listed.ts';
 import { editedIn } from './edited.ts';
-import { sentenceCase } from '../../report/format.ts';
+import { sentenceCase } from '../../lib/format.ts';
 import type { BrokenCluster } from '../broken-cluster.ts';
 import { judged, type Judgement, type Problem, remedyText, type Rule } from './rule.ts';
 import { activeAlarm } from './rules/active-alarm.ts';

@@ -1,4 +1,4 @@
-import { sentenceCase } from '../../report/format.ts';
+import { sentenceCase } from '../../lib/format.ts';
 import { inConfigFile } from './distribution.ts';
 import { apiServersCompact, kubernetesSeconds, lastCompaction } from './retention.ts';
 import { quotaOf } from './member-quota.ts';

@@ -1,7 +1,7 @@
 import { sum } from 'simple-statistics';
 import { nameList } from '../../lib/listed.ts';
 import { quorum } from '../../facts/quorum.ts';
-import { amount } from '../../report/format.ts';
+import { amount } from '../../lib/format.ts';
 import { outageMs, silentMsOf, wasSilent } from './compare-members.ts';
 import type { Problem } from './rule.ts';
 import type { ClusterState, MemberState } from './state.ts';

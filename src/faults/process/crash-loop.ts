@@ -1,4 +1,4 @@
-import { amount } from '../../report/format.ts';
+import { amount } from '../../lib/format.ts';
 import { setTimeout as pause } from 'node:timers/promises';
 import { FaultNotVerified, type PreparedFault } from '../../cluster/fault.ts';
 import type { Member } from '../../cluster/member.ts';

@@ -1,5 +1,5 @@
 import { appendFile, readFile, writeFile } from 'node:fs/promises';
-import { quantity, visible } from '../format.ts';
+import { quantity, visible } from '../../lib/format.ts';
 import { verdictLook } from '../looks.ts';
 import { reportModel, type ReportModel } from '../model.ts';
 import { violationLines } from '../model/checks.ts';

@@ -1,7 +1,7 @@
 import { create } from 'xmlbuilder2';
 import type { RecordedRun } from '../../record/journal/recorded-run.ts';
 import type { Verdict, Violation } from '../../record/verdict.ts';
-import { visible } from '../format.ts';
+import { visible } from '../../lib/format.ts';
 import { type ReportModel, reportModel } from '../model.ts';
 import { violationGroups } from '../model/checks.ts';
 import { furtherReasons, isExplained } from '../model/outcome.ts';

@@ -1,4 +1,4 @@
-import { cutText, instant } from '../format.ts';
+import { cutText, instant } from '../../lib/format.ts';
 import type { Look } from '../looks.ts';
 import { document, html, row, scrolling, table } from '../page/html.ts';
 

@@ -1,5 +1,5 @@
 import type { RecordedRun } from '../../record/journal/recorded-run.ts';
-import { count, duration } from '../format.ts';
+import { count, duration } from '../../lib/format.ts';
 import { type ReportModel, reportModel } from '../model.ts';
 import { document, html, type Safe, figureList } from '../page/html.ts';
 import { faultsSection } from '../page/sections/faults.ts';

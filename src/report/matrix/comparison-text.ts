@@ -1,6 +1,6 @@
 import { median } from 'simple-statistics';
 import { listed } from '../../lib/listed.ts';
-import { amount, quantity } from '../format.ts';
+import { amount, quantity } from '../../lib/format.ts';
 import type { Look } from '../looks.ts';
 import { type ComparedFigure, type Comparison, relevantFor } from './comparison.ts';
 import type { RunResult } from './results.ts';

@@ -1,6 +1,6 @@
 import { scaleLinear } from 'd3-scale';
 import { median } from 'simple-statistics';
-import { quantity } from '../format.ts';
+import { quantity } from '../../lib/format.ts';
 import { html, type Safe, row, scrolling, table } from '../page/html.ts';
 import { comparisonLook, differenceText, middleText, verdictText } from './comparison-text.ts';
 import {

@@ -1,4 +1,4 @@
-import { visible } from '../format.ts';
+import { visible } from '../../lib/format.ts';
 import { command, plain } from '../formats/github.ts';
 import { type TestCase, junitText } from '../formats/junit.ts';
 import { type Layout, toneStyle, hanging, wrapped } from '../formats/terminal/layout.ts';

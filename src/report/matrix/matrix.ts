@@ -2,7 +2,7 @@ import { basename } from 'node:path';
 import { exitCode, gravestCode } from '../../lib/errors.ts';
 import { listed } from '../../lib/listed.ts';
 import type { PlannedSeeds } from '../../record/plan.ts';
-import { amount, count } from '../format.ts';
+import { amount, count } from '../../lib/format.ts';
 import type { RunJson } from '../formats/run-json.ts';
 import { type Look, outcomeLook } from '../looks.ts';
 import { type AcceptedBug, explain, judgeAccepted, unusedBugs } from './accepted.ts';

@@ -1,5 +1,5 @@
 import { listed } from '../../lib/listed.ts';
-import { amount, cutText, duration, instant } from '../format.ts';
+import { amount, cutText, duration, instant } from '../../lib/format.ts';
 import { outcomeLook } from '../looks.ts';
 import { sortedChecks } from '../model/checks.ts';
 import { document, html, type Safe, list, row, scrolling, table } from '../page/html.ts';

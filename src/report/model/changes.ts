@@ -7,7 +7,7 @@ import { versionChanges } from '../../facts/versions.ts';
 import { listed } from '../../lib/listed.ts';
 import type { RecordedRun } from '../../record/journal/recorded-run.ts';
 import type { Rehearsal } from '../../record/rehearsal.ts';
-import { amount, bytes, duration } from '../format.ts';
+import { amount, bytes, duration } from '../../lib/format.ts';
 import { byName } from './leadership.ts';
 
 export interface Changes {

@@ -1,5 +1,5 @@
 import type { Verdict, Violation } from '../../record/verdict.ts';
-import { amount, count } from '../format.ts';
+import { amount, count } from '../../lib/format.ts';
 
 /** The checks of a run, in the order in which reports show them. */
 export interface Checks {

@@ -7,7 +7,7 @@ import { lengthOf } from '../../facts/write-gaps.ts';
 import { listed } from '../../lib/listed.ts';
 import { eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts';
 import type { Verdict } from '../../record/verdict.ts';
-import { amount, count, duration, sentenceCase } from '../format.ts';
+import { amount, count, duration, sentenceCase } from '../../lib/format.ts';
 import type { Activity } from './activity.ts';
 import { type Changes, changesOf } from './changes.ts';
 import { type Checks, failuresOf } from './checks.ts';

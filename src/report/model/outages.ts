@@ -1,6 +1,6 @@
 import { eventsOf, observed, type RecordedRun } from '../../record/journal/recorded-run.ts';
 import type { Verdict } from '../../record/verdict.ts';
-import { duration, moment } from '../format.ts';
+import { duration, moment } from '../../lib/format.ts';
 import type { Activity } from './activity.ts';
 
 /** The longest outage that one kind of client noticed, and why it lasted as long as it did. */

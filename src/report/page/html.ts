@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { visible, cutMiddle, count } from '../format.ts';
+import { visible, cutMiddle, count } from '../../lib/format.ts';
 
 /** Markup that `html` does not escape again. The class is private, so no other code can mark text as safe. */
 export type Safe = Markup;

@@ -1,6 +1,6 @@
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
-import { visible } from '../../../src/report/format.ts';
+import { visible } from '../../../src/lib/format.ts';
 import { renderReport } from '../../../src/report/page/render.ts';
 import { inaccessible, openBrowser, openReport } from '../../fixtures/browser.ts';
 import { hostile, hostileRun } from '../../fixtures/hostile-run.ts';

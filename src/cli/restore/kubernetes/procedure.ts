@@ -13,7 +13,7 @@ import { canBump, restoreTool, usualBump } from '../../../etcd/restore-tool.ts';
 import { quoted } from '../../../lib/advice.ts';
 import { DrillError } from '../../../lib/errors.ts';
 import { listed } from '../../../lib/listed.ts';
-import { visible } from '../../../report/format.ts';
+import { visible } from '../../../lib/format.ts';
 import { commandLine } from '../../command-line.ts';
 import {
   inheritedLines,

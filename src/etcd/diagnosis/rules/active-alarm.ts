@@ -1,5 +1,5 @@
 import { listed, nameList } from '../../../lib/listed.ts';
-import { bytes, sentenceCase } from '../../../report/format.ts';
+import { bytes, sentenceCase } from '../../../lib/format.ts';
 import { answering, etcdctl, patiently, replacements } from '../commands.ts';
 import { howToRaiseQuota } from '../distribution.ts';
 import { freeSpace } from '../free-space.ts';

@@ -1,5 +1,5 @@
 import { nameList } from '../../../lib/listed.ts';
-import { amount } from '../../../report/format.ts';
+import { amount } from '../../../lib/format.ts';
 import { freeSpace } from '../free-space.ts';
 import { judged, type Rule } from '../rule.ts';
 import { howToCompact } from '../how-to-compact.ts';

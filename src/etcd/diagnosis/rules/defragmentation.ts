@@ -1,4 +1,4 @@
-import { milliseconds } from '../../../report/format.ts';
+import { milliseconds } from '../../../lib/format.ts';
 import { briefMs } from '../activity.ts';
 import { judgedTogether, sinceChange, unwatched, watchedIn } from '../compare-members.ts';
 import type { Rule } from '../rule.ts';

@@ -1,4 +1,4 @@
-import { amount, bytes } from '../../../report/format.ts';
+import { amount, bytes } from '../../../lib/format.ts';
 import { judgedTogether, unwatched, watchedIn } from '../compare-members.ts';
 import { howToRaiseQuota } from '../distribution.ts';
 import { freeSpace } from '../free-space.ts';

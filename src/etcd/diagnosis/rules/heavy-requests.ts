@@ -1,4 +1,4 @@
-import { bytes } from '../../../report/format.ts';
+import { bytes } from '../../../lib/format.ts';
 import { judgedTogether, unwatched, watchedIn } from '../compare-members.ts';
 import { goSeconds, settingOf } from '../retention.ts';
 import type { Rule } from '../rule.ts';

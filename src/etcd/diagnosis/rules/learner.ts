@@ -1,4 +1,4 @@
-import { count } from '../../../report/format.ts';
+import { count } from '../../../lib/format.ts';
 import { hasFlaw } from '../../releases/releases.ts';
 import { etcdctl, replacement } from '../commands.ts';
 import { entriesBehind } from '../compare-members.ts';

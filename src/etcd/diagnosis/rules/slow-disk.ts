@@ -1,5 +1,5 @@
 import { nameList } from '../../../lib/listed.ts';
-import { milliseconds } from '../../../report/format.ts';
+import { milliseconds } from '../../../lib/format.ts';
 import { hangsMs, slowSyncMs } from '../activity.ts';
 import {
   entriesBehind,

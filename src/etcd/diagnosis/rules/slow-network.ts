@@ -1,5 +1,5 @@
 import { listed as list, nameList } from '../../../lib/listed.ts';
-import { milliseconds } from '../../../report/format.ts';
+import { milliseconds } from '../../../lib/format.ts';
 import {
   fasterThanTold,
   judgedTogether,

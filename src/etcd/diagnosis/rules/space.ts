@@ -1,4 +1,4 @@
-import { bytes, sentenceCase } from '../../../report/format.ts';
+import { bytes, sentenceCase } from '../../../lib/format.ts';
 import { nameList } from '../../../lib/listed.ts';
 import { hiddenQuota } from '../compare-members.ts';
 import { howToRaiseQuota } from '../distribution.ts';

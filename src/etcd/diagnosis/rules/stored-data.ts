@@ -1,4 +1,4 @@
-import { amount } from '../../../report/format.ts';
+import { amount } from '../../../lib/format.ts';
 import { lacksKeys } from '../../../report/lacks-keys.ts';
 import { restoreAgain } from '../../stale-entries.ts';
 import { judged, type Problem, type Rule } from '../rule.ts';

@@ -2,7 +2,7 @@ import lt from 'semver/functions/lt.js';
 import minorOf from 'semver/functions/minor.js';
 import { etcdctl } from '../../diagnosis/commands.ts';
 import { nameList } from '../../../lib/listed.ts';
-import { sentenceCase } from '../../../report/format.ts';
+import { sentenceCase } from '../../../lib/format.ts';
 import { minorVersions } from '../../releases/minor-versions.ts';
 import { releaseToChoose } from '../../releases/releases.ts';
 import type { Rule } from '../rule.ts';

@@ -1,5 +1,13 @@
 import { recoveryParts, recoveryTimeMs } from '../../../facts/steps.ts';
-import { amount, count, duration, quantity, bytes, prefixName, visible } from '../../format.ts';
+import {
+  amount,
+  count,
+  duration,
+  quantity,
+  bytes,
+  prefixName,
+  visible,
+} from '../../../lib/format.ts';
 import type { ReportModel } from '../../model.ts';
 import type { KeyFigure } from '../../model/key-figures.ts';
 import { feltText } from '../../model/outages.ts';

@@ -1,5 +1,5 @@
 import type { JournalEvent, JournalEventOf } from '../../../record/journal/events.ts';
-import { duration, sentenceCase, visible } from '../../format.ts';
+import { duration, sentenceCase, visible } from '../../../lib/format.ts';
 import { type Layout, hanging, wrapped } from './layout.ts';
 
 /** The lines for an event while the drill runs; most events have one only when `verbose`. */

@@ -1,5 +1,5 @@
 import { stripVTControlCharacters } from 'node:util';
-import { duration, visible } from '../../format.ts';
+import { duration, visible } from '../../../lib/format.ts';
 import type { Screen } from '../reporter.ts';
 import type { Layout } from './layout.ts';
 

@@ -1,5 +1,5 @@
 import type { Verdict } from '../../../record/verdict.ts';
-import { visible } from '../../format.ts';
+import { visible } from '../../../lib/format.ts';
 import { verdictLook } from '../../looks.ts';
 import type { ReportModel } from '../../model.ts';
 import { generalText, isRepeated, violationLines } from '../../model/checks.ts';

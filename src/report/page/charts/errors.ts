@@ -1,4 +1,4 @@
-import { cutText, count } from '../../format.ts';
+import { cutText, count } from '../../../lib/format.ts';
 import type { Activity, ErrorGroup } from '../../model/activity.ts';
 import { html, type Safe } from '../html.ts';
 import { type Canvas, chart, horizontalLine, stretched, spanTable } from './frame.ts';

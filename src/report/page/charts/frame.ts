@@ -1,5 +1,5 @@
 import { scaleLinear } from 'd3-scale';
-import { twoDigits, moment } from '../../format.ts';
+import { twoDigits, moment } from '../../../lib/format.ts';
 import type { ReportModel } from '../../model.ts';
 import { html, type Part, type Safe, cell, table } from '../html.ts';
 

@@ -1,5 +1,5 @@
 import type { Fault } from '../../../facts/faults.ts';
-import { count, moment, cutText } from '../../format.ts';
+import { count, moment, cutText } from '../../../lib/format.ts';
 import type { Proof, PlacedOperation } from '../../model/proof.ts';
 import { kindOf, operationLabel } from '../../operation-text.ts';
 import { html, type Safe } from '../html.ts';

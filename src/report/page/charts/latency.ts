@@ -1,6 +1,6 @@
 import { scaleLog } from 'd3-scale';
 import { line } from 'd3-shape';
-import { duration } from '../../format.ts';
+import { duration } from '../../../lib/format.ts';
 import type { Activity } from '../../model/activity.ts';
 import { html, type Safe } from '../html.ts';
 import { type Canvas, chart, horizontalLine, stretched, bucketTable } from './frame.ts';

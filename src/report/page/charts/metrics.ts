@@ -1,6 +1,6 @@
 import { scaleLinear } from 'd3-scale';
 import { line } from 'd3-shape';
-import { duration, quantity } from '../../format.ts';
+import { duration, quantity } from '../../../lib/format.ts';
 import type { MetricSeries } from '../../model/metrics.ts';
 import { html, type Safe } from '../html.ts';
 import { type Canvas, chart, horizontalLine, stretched, bucketTable } from './frame.ts';

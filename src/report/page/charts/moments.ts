@@ -1,5 +1,5 @@
 import type { ViolationMoment } from '../../../record/verdict.ts';
-import { cutText, moment } from '../../format.ts';
+import { cutText, moment } from '../../../lib/format.ts';
 import type { ReportModel } from '../../model.ts';
 import { html, type Safe } from '../html.ts';
 import { timeAxis, canvas, type Canvas } from './frame.ts';

@@ -1,5 +1,5 @@
 import { acknowledgedWrite, type Operation } from '../../../record/history/operation.ts';
-import { milliseconds } from '../../format.ts';
+import { milliseconds } from '../../../lib/format.ts';
 import type { Proof, PlacedOperation } from '../../model/proof.ts';
 import { html, type Safe } from '../html.ts';
 import type { IntervalRow } from './intervals.ts';

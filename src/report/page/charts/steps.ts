@@ -1,6 +1,6 @@
 import type { Fault } from '../../../facts/faults.ts';
 import type { Step } from '../../../facts/steps.ts';
-import { duration } from '../../format.ts';
+import { duration } from '../../../lib/format.ts';
 import type { ReportModel } from '../../model.ts';
 import { html, type Safe } from '../html.ts';
 import { type Canvas, chart, spanTable } from './frame.ts';

@@ -1,6 +1,6 @@
 import { scaleLinear } from 'd3-scale';
 import { area, curveStepAfter } from 'd3-shape';
-import { count, duration } from '../../format.ts';
+import { count, duration } from '../../../lib/format.ts';
 import type { Activity, Tally } from '../../model/activity.ts';
 import { type Safe, html } from '../html.ts';
 import {

@@ -1,5 +1,5 @@
 import type { Measurement, Verdict, Violation } from '../../../record/verdict.ts';
-import { cutText, count, quantity } from '../../format.ts';
+import { cutText, count, quantity } from '../../../lib/format.ts';
 import { verdictLook } from '../../looks.ts';
 import type { ReportModel } from '../../model.ts';
 import {

@@ -1,5 +1,5 @@
 import type { Rehearsal } from '../../../record/rehearsal.ts';
-import { bytes, count, instant, prefixName } from '../../format.ts';
+import { bytes, count, instant, prefixName } from '../../../lib/format.ts';
 import type { ReportModel } from '../../model.ts';
 import { html, type Safe, facts, row, scrolling, table } from '../html.ts';
 

@@ -1,5 +1,5 @@
 import type { Fault } from '../../../facts/faults.ts';
-import { cutText, duration, moment } from '../../format.ts';
+import { cutText, duration, moment } from '../../../lib/format.ts';
 import type { ReportModel } from '../../model.ts';
 import { html, type Safe, list } from '../html.ts';
 

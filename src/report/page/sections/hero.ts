@@ -1,4 +1,4 @@
-import { instant, quantity } from '../../format.ts';
+import { instant, quantity } from '../../../lib/format.ts';
 import type { ReportModel } from '../../model.ts';
 import type { KeyFigure } from '../../model/key-figures.ts';
 import { furtherReasons } from '../../model/outcome.ts';

@@ -1,5 +1,5 @@
 import { type JournalEvent, journalEvent } from '../../../record/journal/events.ts';
-import { cutText, count, moment } from '../../format.ts';
+import { cutText, count, moment } from '../../../lib/format.ts';
 import type { ReportModel } from '../../model.ts';
 import { html, type Part, type Safe, endRows, scrolling, table } from '../html.ts';
 

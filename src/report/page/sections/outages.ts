@@ -1,4 +1,4 @@
-import { amount, count, cutText, duration } from '../../format.ts';
+import { amount, count, cutText, duration } from '../../../lib/format.ts';
 import type { ReportModel } from '../../model.ts';
 import { html, prose, type Safe, list } from '../html.ts';
 

@@ -1,5 +1,5 @@
 import type { Verdict } from '../../../record/verdict.ts';
-import { amount, cutText, count, moment } from '../../format.ts';
+import { amount, cutText, count, moment } from '../../../lib/format.ts';
 import type { ReportModel } from '../../model.ts';
 import { isRepeated } from '../../model/checks.ts';
 import type { PlacedOperation, Proof } from '../../model/proof.ts';

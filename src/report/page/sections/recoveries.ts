@@ -1,5 +1,5 @@
 import { type Recovery, recoveryTimeMs } from '../../../facts/steps.ts';
-import { duration, moment } from '../../format.ts';
+import { duration, moment } from '../../../lib/format.ts';
 import type { ReportModel } from '../../model.ts';
 import { html, type Safe, scrolling, table } from '../html.ts';
 

@@ -1,4 +1,4 @@
-import { moment } from '../../format.ts';
+import { moment } from '../../../lib/format.ts';
 import type { ReportModel } from '../../model.ts';
 import { alertsChart } from '../charts/alerts.ts';
 import { errorsChart } from '../charts/errors.ts';

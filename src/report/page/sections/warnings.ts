@@ -1,4 +1,4 @@
-import { cutText, count, moment } from '../../format.ts';
+import { cutText, count, moment } from '../../../lib/format.ts';
 import type { ReportModel } from '../../model.ts';
 import { html, type Safe, endRows, list, scrolling, table } from '../html.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { bytes, count, instant, moment, quantity, sentenceCase } from '../../src/report/format.ts';
+import { bytes, count, instant, moment, quantity, sentenceCase } from '../../src/lib/format.ts';
 
 describe('format', () => {
   test('groups thousands independent of the locale', () => {

@@ -1,5 +1,4 @@
-import { formatDuration } from '../lib/duration.ts';
-import type { Measurement } from '../record/verdict.ts';
+import { formatDuration } from './duration.ts';
 
 export const duration = formatDuration;
 
@@ -21,8 +20,10 @@ export function bytes(value: number): string {
   return `${trimmed(value / 1024 ** 3, 2)} GiB`;
 }
 
+export type Unit = 'ms' | 'count' | 'bytes' | 'percent' | 'per-second';
+
 /** A value with its unit. */
-export function quantity(value: number, unit: Measurement['unit']): string {
+export function quantity(value: number, unit: Unit): string {
   switch (unit) {
     case 'ms':
       return duration(value);
