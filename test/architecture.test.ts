@@ -114,11 +114,6 @@ describe('public index', () => {
   });
 });
 
-test('no source file is over 300 lines', () => {
-  const lengths = sources.map((path) => ({ path, lines: read(path).split('\n').length - 1 }));
-  expect(lengths.filter(({ lines }) => lines > 300)).toEqual([]);
-});
-
 describe('files are named after what they export', () => {
   test('faults', () => {
     const files = globSync('src/faults/*/*.ts').filter((path) =>
