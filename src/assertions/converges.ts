@@ -29,6 +29,7 @@ import { quorumStopped } from './evidence/without-quorum.ts';
  * At the end all voters have the same revision, HashKV, members, alarms, leases and users, by their last
  * `final-state` observations. A voter without one fails the check if the journal says it was down, unless somebody else
  * stopped it. Otherwise the run is inconclusive, and so is one that was stopped before the end.
+ * A voter that the scenario leaves down with `untilEnd` is named, and not compared.
  * A learner fails it only if it exited by itself.
  * A cluster that accepts no writes at the end fails, too, and so does a member that hangs after random faults.
  * Hashes taken after different compactions, or by different versions of etcd, cannot be compared.
@@ -44,7 +45,15 @@ export const converges = defineCheck(
 function judge(run: RecordedRun): Findings {
   const states = statesWhenAsked(run);
   const absent = neverStarted(run);
-  const members = votersAt(run, Infinity).filter((name) => !absent.includes(name));
+  const keptDown = [...states.values()].flatMap((last) =>
+    isKeptDown(run, last) ? last.member : [],
+  );
+  const voters = votersAt(run, Infinity);
+  const members = voters.filter((name) => !absent.includes(name) && !keptDown.includes(name));
+  const whyOmitted = (name: string): string => {
+    if (keptDown.includes(name)) return 'left down by the scenario';
+    return absent.includes(name) ? 'never started' : 'learner';
+  };
   const finals = finalStates(run).filter(({ member }) => members.includes(member));
   const counts = { members: members.length, finalStates: finals.length };
   const missing = members.filter((name) => !finals.some(({ member }) => member === name));
@@ -82,7 +91,7 @@ function judge(run: RecordedRun): Findings {
   const [first] = finals;
   const others = membersAt(run, Infinity)
     .filter((name) => !members.includes(name))
-    .map((name) => `${name} (${absent.includes(name) ? 'never started' : 'learner'})`);
+    .map((name) => `${name} (${whyOmitted(name)})`);
   if ((first?.members?.length ?? 0) > membersAt(run, Infinity).length)
     others.push('members that drill does not know');
   // On an external cluster, `members-survive` looks at learners.
@@ -98,7 +107,7 @@ function judge(run: RecordedRun): Findings {
   ];
   const apart = omitted.length === 0 ? '' : `. Not compared: ${listed(omitted)}`;
   const listedVoters = first?.members?.filter((each) => !each.endsWith(' learner')).length ?? 0;
-  const known = members.length + absent.length;
+  const known = new Set([...voters, ...absent]).size;
   const findings = {
     violations: [
       ...[...down, ...crashed].filter((last) => !left.includes(last)).map(tell),
@@ -133,6 +142,17 @@ function judge(run: RecordedRun): Findings {
 }
 
 type StateChange = JournalEventOf<'member.state'>;
+
+/** Whether the scenario ran to its end and left a fault active that keeps this member down. */
+function isKeptDown(run: RecordedRun, { member, state, t }: StateChange): boolean {
+  if (!['killed', 'paused', 'stopped'].includes(state)) return false;
+  if (wasCutShort(run) || brokenOffIn(run)) return false;
+  const endMs = eventsOf(run, 'load.ended').at(-1)?.t ?? Infinity;
+  return faultsOf(run).some(
+    ({ cut, isLasting, injectingMs, endsMs }) =>
+      isLasting && cut?.down?.includes(member) && injectingMs <= t && endMs <= endsMs,
+  );
+}
 
 /** A new member exits if it finds no peer. */
 function couldNotJoin(run: RecordedRun, change: StateChange): boolean {

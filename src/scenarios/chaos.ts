@@ -13,6 +13,7 @@ import {
   membersSurvive,
   partition,
   pause,
+  recover,
   scenario,
   sound,
   triggered,
@@ -45,7 +46,7 @@ export default scenario(
     short: { lasts: '20s' },
     control: {
       set: { leave: 'one-member-down' },
-      violates: ['converges'],
+      violates: ['timeline', 'converges'],
       because: 'a member that stays down does not have the latest writes',
     },
     cluster({ actions }) {
@@ -73,8 +74,10 @@ export default scenario(
     keepSequence(stage.folder, sequence);
     await performSequence(stage, sequence);
     const [last] = cluster.except(await cluster.leader());
-    if (parameters.leave === 'one-member-down' && last)
+    if (parameters.leave === 'one-member-down' && last) {
       await cluster.inject(kill([last]), { untilEnd: true });
+      await recover(stage, '5s');
+    }
   },
 );
 

@@ -7,6 +7,7 @@ import {
   finalState,
   isolate,
   membership,
+  membersDown,
   memberState,
   notOk,
   put,
@@ -201,6 +202,38 @@ test('fails if a member stays down', () => {
     status: 'violated',
     summary: 'm3 was down at the end (killed)',
   });
+});
+
+/** The scenario stops m3 at 10 s, and only the teardown reverts that. */
+const judgeWithoutM3 = (...more: JournalEvent[]) => {
+  const stop = faultEvents({ name: 'stop', cut: membersDown(['m3']), healingMs: 31_000 });
+  const events = [...load({ endMs: 25_000 }), ...stop, memberState('m3', 'stopped', 9990)];
+  return judge(runOf({ events: [...events, finalState('m1', same), ...more] }));
+};
+
+test('compares the members that run, and names the one that the scenario left down', () => {
+  expect(judgeWithoutM3(finalState('m2', same))).toMatchObject({
+    status: 'held',
+    summary:
+      'All other members agree at revision 5120. Not compared: m3 (left down by the scenario)',
+    counts: { members: 2, finalStates: 2 },
+  });
+  expect(judgeWithoutM3(finalState('m2', { ...same, hash: 4 })).status).toBe('violated');
+});
+
+test('fails if a member crashed, although the scenario left one down', () => {
+  expect(judgeWithoutM3(memberState('m2', 'exited', 12_000)).status).toBe('violated');
+  const crashedInstead = [finalState('m2', same), memberState('m3', 'exited', 9995)];
+  expect(judgeWithoutM3(...crashedInstead).status).toBe('violated');
+});
+
+test('fails if the scenario waited in vain for the member that it left down', () => {
+  const verdict = judgeWithoutM3(
+    finalState('m2', same),
+    { type: 'step.started', t: 15_000, step: 'Recover' },
+    { type: 'step.ended', t: 20_000, step: 'Recover', outcome: 'failed', exitCode: 1 },
+  );
+  expect(verdict.status).toBe('violated');
 });
 
 test('is inconclusive if the run was stopped while a member was down', () => {
