@@ -15,7 +15,7 @@ export default command({
     }),
   },
   notes: [
-    'A run appears as soon as it starts, and its page becomes the finished report. From another machine, forward the port: `ssh -L 2390:127.0.0.1:2390 HOST`.',
+    'A run appears as soon as it starts, and its page becomes the finished report. The address has a token, so other users of this machine cannot read the reports. From another machine, forward the port: `ssh -L 2390:127.0.0.1:2390 HOST`.',
   ],
   run: async ({ folder, port }) => {
     if (!existsSync(folder))

@@ -1,8 +1,8 @@
-import { randomBytes } from 'node:crypto';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { createAuthority } from '../cluster/pods/authority.ts';
+import { newToken } from '../lib/page-token.ts';
 import type { Day } from './day.ts';
 import type { Heartbeat } from './heartbeat.ts';
 import { renderDay } from './page.ts';
@@ -39,7 +39,7 @@ export async function openPage({
   act,
   print,
 }: OpenPage): Promise<{ finish(): Promise<void> } & AsyncDisposable> {
-  const token = randomBytes(16).toString('hex');
+  const token = newToken();
   let askedMs = Number.NEGATIVE_INFINITY;
   const serving = {
     token,

@@ -1,11 +1,15 @@
-import { timingSafeEqual } from 'node:crypto';
-import { type IncomingMessage, type ServerResponse, createServer } from 'node:http';
-import { createServer as createSecureServer } from 'node:https';
-import type { AddressInfo, Server } from 'node:net';
+import type { IncomingMessage } from 'node:http';
 import { z } from 'zod';
-import { DrillError } from '../lib/errors.ts';
-import { noteKinds } from './day.ts';
+import { isToken } from '../lib/page-token.ts';
 import { parseJson } from '../lib/parse-json.ts';
+import {
+  type Answer,
+  type Listener,
+  pageAnswer,
+  plainAnswer,
+  servePages,
+} from '../lib/serve-pages.ts';
+import { noteKinds } from './day.ts';
 
 /** What people do on the page and in the shell. */
 export const action = z.discriminatedUnion('do', [
@@ -32,75 +36,32 @@ interface Serving {
 const mostBytes = 10_000;
 
 /** Serves the page of a game day; `tls` for addresses beyond loopback. */
-export async function serveDay(
+export const serveDay = (
   serving: Serving,
-  place: { readonly address: string; readonly port: number },
+  listener: Listener,
   tls?: { readonly cert: Buffer; readonly key: Buffer },
-): Promise<{ readonly port: number } & AsyncDisposable> {
-  const answer = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
-    try {
-      const { status, type, body } = await respond(request, serving);
-      response.writeHead(status, {
-        'content-type': `${type}; charset=utf-8`,
-        'cache-control': 'no-store',
-        'referrer-policy': 'no-referrer',
-        'x-content-type-options': 'nosniff',
-      });
-      response.end(body);
-    } catch {
-      response.destroy(); // the browser went away
-    }
-  };
-  const listener = (request: IncomingMessage, response: ServerResponse): void =>
-    void answer(request, response);
-  const server: Server = tls ? createSecureServer(tls, listener) : createServer(listener);
-  await new Promise<void>((resolve, reject) => {
-    server.once('error', (error) =>
-      reject(
-        new DrillError(
-          `Cannot listen on ${place.address}:${place.port}: ${error.message}. Choose another address or \`--port\`.`,
-        ),
-      ),
-    );
-    server.listen(place.port, place.address, resolve);
-  });
-  return {
-    port: (server.address() as AddressInfo).port,
-    async [Symbol.asyncDispose]() {
-      server.close();
-      if ('closeAllConnections' in server)
-        (server as ReturnType<typeof createServer>).closeAllConnections();
-    },
-  };
-}
+) => servePages((request) => respond(request, serving), listener, tls);
 
 async function respond(
   request: IncomingMessage,
   { token, page, report, act }: Serving,
-): Promise<{ status: number; type: string; body: string }> {
-  const say = (status: number, body: string) => ({ status, type: 'text/plain', body });
+): Promise<Answer> {
   const { pathname, searchParams } = new URL(request.url ?? '/', 'http://localhost');
-  if (!isSame(searchParams.get('token') ?? '', token))
-    return say(403, 'Open the address that `drill gameday run` printed; it has a token.');
+  if (!isToken(searchParams.get('token') ?? '', token))
+    return plainAnswer(403, 'Open the address that `drill gameday run` printed; it has a token.');
   if (request.method === 'GET') {
     const body = pathname === '/' ? page() : report(decodeURIComponent(pathname.slice(1)));
-    return body === undefined
-      ? say(404, 'No such report.')
-      : { status: 200, type: 'text/html', body };
+    return body === undefined ? plainAnswer(404, 'No such report.') : pageAnswer(body);
   }
-  if (request.method !== 'POST') return say(405, 'GET or POST.');
+  if (request.method !== 'POST') return plainAnswer(405, 'GET or POST.');
   let text = '';
-  for await (const chunk of request) {
-    text += String(chunk);
-    if (text.length > mostBytes) return say(413, 'Too long.');
+  for await (const chunk of request.setEncoding('utf8')) {
+    text += chunk;
+    if (text.length > mostBytes) return plainAnswer(413, 'Too long.');
   }
   const parsed = action.safeParse(parseJson(text));
-  if (!parsed.success) return say(400, parsed.error.issues[0]?.message ?? 'Not understood.');
+  if (!parsed.success)
+    return plainAnswer(400, parsed.error.issues[0]?.message ?? 'Not understood.');
   act(parsed.data);
-  return say(200, 'Done.');
-}
-
-function isSame(given: string, token: string): boolean {
-  const [a, b] = [Buffer.from(given), Buffer.from(token)];
-  return a.length === b.length && timingSafeEqual(a, b);
+  return plainAnswer(200, 'Done.');
 }

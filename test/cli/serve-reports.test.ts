@@ -23,27 +23,38 @@ afterAll(async () => {
   rmSync(folder, { recursive: true });
 });
 
-/** Sends the path and the Host header as they are. */
-const get = (path: string, host = 'localhost') =>
+/** Sends the path as it is. */
+const get = (path: string, base = new URL(server.url).pathname.slice(0, -1)) =>
   new Promise<{ status: number | undefined; body: string }>((resolve, reject) => {
-    const { port } = new URL(server.url);
-    request({ port, path, headers: { host } }, (response) => {
+    const { hostname, port } = new URL(server.url);
+    request({ hostname, port, path: base + path }, (response) => {
       text(response).then((body) => resolve({ status: response.statusCode, body }), reject);
     })
       .on('error', reject)
       .end();
   });
 
-test('serves only reports, only from its folder, and only under its own name', async () => {
+test('serves nothing without the token in its address', async () => {
+  expect(server.url).toMatch(/^http:\/\/127\.0\.0\.1:\d+\/[\da-f]{32}\/$/);
+  for (const base of ['', `/${'0'.repeat(32)}`])
+    for (const path of ['/', '/sample/report.html', `${folder}/sample/report.html`])
+      expect(await get(path, base), base + path).toEqual({
+        status: 403,
+        body: 'Open the address that `drill show` printed; it has a token.',
+      });
+});
+
+test('serves only reports, and only from its folder', async () => {
   expect((await get('/sample/report.html')).status).toBe(200);
-  for (const path of [
-    '/../../etc/passwd',
-    '/%2e%2e/%2e%2e/etc/passwd',
-    '/sample/journal.jsonl',
-    '/nowhere/',
-  ])
+  for (const path of ['/..%2F..%2Fetc/passwd', '/sample/journal.jsonl', '/nowhere/'])
     expect((await get(path)).status, path).toBe(404);
-  expect((await get('/', 'evil.example')).status).toBe(404);
+});
+
+test('names the flag for another port if its port is in use', async () => {
+  const port = Number(new URL(server.url).port);
+  await expect(serveReports(folder, port)).rejects.toThrow(
+    `Cannot listen on 127.0.0.1:${port}: the port is in use. Choose another one with \`--port\`, or 0 for any.`,
+  );
 });
 
 test('the page of a running drill shows its state, and becomes the finished report', async () => {

@@ -1,10 +1,9 @@
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
-import { type IncomingMessage, createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { join, sep } from 'node:path';
-import { DrillError, codeOf, messageOf } from '../../lib/errors.ts';
 import { fromHere } from '../../lib/from-here.ts';
+import { isToken, newToken } from '../../lib/page-token.ts';
+import { type Answer, pageAnswer, plainAnswer, servePages } from '../../lib/serve-pages.ts';
 import { drillVersion } from '../../lib/version.ts';
 import { readRun } from '../../record/journal/read.ts';
 import { renderList } from '../../report/live/list-page.ts';
@@ -18,54 +17,24 @@ interface ReportServer extends AsyncDisposable {
 
 /** Serves the reports in a folder on loopback. The pages of running drills are made on request. */
 export async function serveReports(folder: string, port: number): Promise<ReportServer> {
-  const server = createServer((request, response) => {
-    const answer = (status: number, type: string, text: string): void => {
-      response.writeHead(status, {
-        'content-type': `${type}; charset=utf-8`,
-        'cache-control': 'no-store',
-        'x-content-type-options': 'nosniff',
-      });
-      response.end(text);
-    };
-    pageFor(request, folder).then(
-      (page) =>
-        page === undefined
-          ? answer(404, 'text/plain', 'There is no such run.')
-          : answer(200, 'text/html', page),
-      (error: unknown) => answer(500, 'text/plain', messageOf(error)),
-    );
+  const token = newToken();
+  const server = await servePages(({ url = '/' }) => respond(url, folder, token), {
+    address: '127.0.0.1',
+    port,
   });
-  await new Promise<void>((resolve, reject) => {
-    server.once('error', (error) => reject(cannotListen(port, error)));
-    server.listen(port, '127.0.0.1', resolve);
-  });
-  const { port: own } = server.address() as AddressInfo;
-  return {
-    url: `http://127.0.0.1:${own}/`,
-    [Symbol.asyncDispose]: () =>
-      new Promise((resolve) => {
-        server.close(() => resolve());
-        server.closeAllConnections();
-      }),
-  };
+  return { ...server, url: `http://127.0.0.1:${server.port}/${token}/` };
 }
 
-const cannotListen = (port: number, error: Error): DrillError =>
-  new DrillError(
-    codeOf(error) === 'EADDRINUSE'
-      ? `Port ${port} is in use. Choose another one with \`--port\`, or 0 for any.`
-      : `Cannot listen on port ${port}: ${error.message}`,
-    undefined,
-    error,
-  );
+async function respond(url: string, folder: string, token: string): Promise<Answer> {
+  // The token is part of the path, so the relative links of stored reports keep it.
+  const [, given = '', ...parts] = new URL(url, 'http://localhost').pathname.split('/');
+  if (parts.length === 0 || !isToken(given, token))
+    return plainAnswer(403, 'Open the address that `drill show` printed; it has a token.');
+  const page = await pageFor(join(folder, decodeURIComponent(`/${parts.join('/')}`)), folder);
+  return page === undefined ? plainAnswer(404, 'There is no such run.') : pageAnswer(page);
+}
 
-async function pageFor(
-  { url = '/', headers: { host = '' } }: IncomingMessage,
-  folder: string,
-): Promise<string | undefined> {
-  // A web page that resolves its own name to 127.0.0.1 must not read the reports.
-  if (!/^(127\.0\.0\.1|localhost)(:\d+)?$/.test(host)) return undefined;
-  const path = join(folder, decodeURIComponent(new URL(url, 'http://localhost').pathname));
+async function pageFor(path: string, folder: string): Promise<string | undefined> {
   if (!`${path}${sep}`.startsWith(`${folder}${sep}`)) return undefined;
   if (path === `${folder}${sep}`)
     return cached(folder, async () =>
