@@ -24,6 +24,8 @@ interface OpenPage {
   readonly nowMs: () => number;
   /** Undefined until the cluster runs. */
   readonly heartbeat: () => Heartbeat | undefined;
+  /** Aborts, with the reason, when the day must end early. */
+  readonly stop: AbortSignal;
   readonly act: (action: Action) => void;
   readonly print: (line: string) => void;
 }
@@ -36,6 +38,7 @@ export async function openPage({
   listen,
   nowMs,
   heartbeat,
+  stop,
   act,
   print,
 }: OpenPage): Promise<{ finish(): Promise<void> } & AsyncDisposable> {
@@ -49,6 +52,7 @@ export async function openPage({
         token,
         leader: heartbeat()?.leader(),
         writesPerSecond: heartbeat()?.writesPerSecond() ?? 0,
+        stopping: stop.aborted ? String(stop.reason) : undefined,
       };
       return day.endedMs === undefined
         ? renderDay(day, { nowMs: nowMs(), live })

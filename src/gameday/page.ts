@@ -13,6 +13,8 @@ export interface Now {
     readonly token: string;
     readonly leader: string | undefined;
     readonly writesPerSecond: number;
+    /** Why the day is ending early. */
+    readonly stopping?: string | undefined;
   };
   readonly previous?: Day | undefined;
 }
@@ -21,7 +23,7 @@ export interface Now {
 export function renderDay(day: Day, now: Now): string {
   const isLive = now.live !== undefined;
   return document({
-    title: `${wordOf(day, isLive)}: ${day.plan}`,
+    title: `${lookOf(day, now.live).word}: ${day.plan}`,
     drillVersion: day.drillVersion,
     styles: ['charts', 'marks', 'gameday'],
     scripts: isLive ? ['live.js', 'actions.js'] : ['browser.js'],
@@ -47,10 +49,14 @@ const looks: Record<Day['state'], Look> = {
 };
 
 /** The report of a day that is still running is read only if drill was killed. */
-const wordOf = ({ state }: Day, isLive: boolean): string =>
-  state === 'running' && !isLive ? 'Unfinished' : looks[state].word;
+export const lookOfSaved = ({ state }: Day): Look =>
+  state === 'running' ? { ...looks.running, word: 'Unfinished' } : looks[state];
 
-export const lookOfSaved = (day: Day): Look => ({ ...looks[day.state], word: wordOf(day, false) });
+function lookOf(day: Day, live: Now['live']): Look {
+  if (live === undefined) return lookOfSaved(day);
+  const isStopping = day.state === 'running' && live.stopping !== undefined;
+  return isStopping ? { ...looks.stopped, word: 'Stopping' } : looks[day.state];
+}
 
 const longestPause = ({ longestGapMs, isGapOpen }: Day): Record<string, string> =>
   longestGapMs === undefined
@@ -58,10 +64,7 @@ const longestPause = ({ longestGapMs, isGapOpen }: Day): Record<string, string> 
     : { 'Longest pause of writes': `${isGapOpen ? 'at least ' : ''}${duration(longestGapMs)}` };
 
 function hero(day: Day, { nowMs, live }: Now): Safe {
-  const { tone, mark } = looks[day.state];
-  const word = wordOf(day, live !== undefined);
-  const current = day.stages.find(({ state }) => state === 'running');
-  const isPreparing = live && day.stages.every(({ state }) => state === 'planned');
+  const { word, tone, mark } = lookOf(day, live);
   const figures = {
     [live ? 'Elapsed' : 'Duration']: duration(day.endedMs ?? nowMs),
     ...(day.state !== 'not-started' && longestPause(day)),
@@ -80,29 +83,46 @@ function hero(day: Day, { nowMs, live }: Now): Safe {
       ).map(([role, who]) => html`<span>${role}: ${who}</span>`)}
     </p>
     <h1><span class="mark" aria-hidden="true">${mark}</span>${word}</h1>
-    <p class="headline" role="status">
-      ${current ? `${current.title}${current.expected ? `. Expected: ${current.expected}` : ''}` : (day.reason ?? (isPreparing ? 'Preparing the cluster' : ''))}
-    </p>
-    ${
-      live
-        ? html`<p class="actions">
-            <button
-              type="button"
-              class="stop"
-              data-post='{"do":"stop"}'
-              data-confirm="Revert every fault and end the game day?"
-            >
-              Stop</button
-            >${
-              current?.title.startsWith('Pause')
-                ? html`<button type="button" data-post='{"do":"continue"}'>Continue</button>`
-                : null
-            }
-          </p>`
-        : null
-    }
+    ${live ? actions(day, live.stopping !== undefined) : null}
+    <p class="headline" role="status">${headlineOf(day, live)}</p>
     ${figureList(figures)}
   </header>`;
+}
+
+const currentStage = (day: Day) => day.stages.find(({ state }) => state === 'running');
+
+function headlineOf(day: Day, live: Now['live']): string {
+  if (day.state === 'running' && live?.stopping !== undefined)
+    return `${live.stopping.replace(/\.$/, '')}. Reverting faults …`;
+  const current = currentStage(day);
+  if (current !== undefined)
+    return current.expected ? `${current.title}. Expected: ${current.expected}` : current.title;
+  const isPreparing = live && day.stages.every(({ state }) => state === 'planned');
+  return day.reason ?? (isPreparing ? 'Preparing the cluster' : '');
+}
+
+/** They come before the headline, whose changing length would move them away from the pointer. */
+function actions(day: Day, isStopping: boolean): Safe {
+  const resume = html`<button
+    type="button"
+    data-post='{"do":"continue"}'
+    data-if-failed="Continue failed. Try again."
+  >
+    Continue
+  </button>`;
+  return html`<p class="actions">
+    <button
+      type="button"
+      class="stop"
+      aria-disabled="${String(isStopping)}"
+      data-post='{"do":"stop"}'
+      data-confirm="Revert every fault and end the game day?"
+      data-if-failed="Stop failed, so faults may still be active. Try again, or press Ctrl-C where drill runs."
+    >
+      ${isStopping ? 'Stopping …' : 'Stop'}
+    </button>
+    ${!isStopping && currentStage(day)?.title.startsWith('Pause') ? resume : null}
+  </p>`;
 }
 
 const stages = (day: Day, { live }: Now): Safe =>
@@ -275,7 +295,11 @@ function comparison(day: Day, previous: Day | undefined): Safe | null {
 }
 
 const noteForm = (): Safe =>
-  html`<form class="note" data-post='{"do":"note"}'>
+  html`<form
+    class="note"
+    data-post='{"do":"note"}'
+    data-if-failed="The note was not added. Try again."
+  >
     <h2>Add a note</h2>
     <label
       >Kind

@@ -116,7 +116,7 @@ export async function runGameDay(
     });
   };
   try {
-    page = pages.use(await openPage(shown));
+    page = pages.use(await openPage({ ...shown, stop: stop.signal }));
     const { cluster } = plan;
     const isOwn = typeof cluster !== 'string';
     const path = isOwn ? await startPractice(cluster, folder, stop.signal, removeAtEnd) : cluster;

@@ -1,4 +1,4 @@
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { request } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { tmpdir } from 'node:os';
@@ -73,6 +73,17 @@ test('the page of a running drill shows its state, and becomes the finished repo
     .click();
   expect(await page.locator('h1').textContent()).toContain('Running');
   expect(await page.locator('.headline').textContent()).toMatch(/^\s*Cut off m\d/);
+
+  const table = page.locator('details').first();
+  await table.locator('summary').click();
+  await table.getByRole('region').focus();
+  const elapsed = await page.locator('.figures .value').first().innerText();
+  appendFileSync(
+    join(live, 'journal.jsonl'),
+    `${events.slice(until + 1, until + 40).join('\n')}\n`,
+  );
+  await page.locator('.figures .value').first().filter({ hasNotText: elapsed }).waitFor();
+  expect(await table.locator(':focus').isVisible()).toBe(true);
 
   cpSync('reports/sample', live, { recursive: true });
   await page.getByText('Passed').first().waitFor();

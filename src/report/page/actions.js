@@ -1,23 +1,36 @@
 // Sends what people do on the page of a game day: `data-post` has the request, a form adds its fields.
+/* global askDrill -- of live.js, which is part of the same module */
 document.addEventListener('click', (event) => {
   const button = event.target.closest('button[data-post]');
-  if (!button || button.type === 'submit') return;
+  if (!button || button.ariaDisabled === 'true') return;
   if (button.dataset.confirm && !confirm(button.dataset.confirm)) return;
-  void post(JSON.parse(button.dataset.post));
+  void post(button);
 });
 
 document.addEventListener('submit', async (event) => {
   event.preventDefault();
   const form = event.target;
   const fields = Object.fromEntries([...new FormData(form)].filter(([, value]) => value !== ''));
-  if (await post({ ...JSON.parse(form.dataset.post), ...fields })) form.elements.text.value = '';
+  const said = form.querySelector('[data-said]');
+  said.textContent = '';
+  if (!(await post(form, fields))) return;
+  said.textContent = 'Added.';
+  // People may have begun their next note.
+  if (form.elements.text.value === fields.text) form.elements.text.value = '';
 });
 
-async function post(request) {
-  const by = document.querySelector('input[name=by]')?.value;
+/** Returns whether drill confirmed the request. If not, the top of the page says so until the next request. */
+async function post({ dataset }, fields = {}) {
+  const request = { ...JSON.parse(dataset.post), ...fields };
+  const by = document.querySelector('input[name=by]').value;
   const body = JSON.stringify(by && request.do !== 'continue' ? { ...request, by } : request);
-  const response = await fetch(location.href, { method: 'POST', body }).catch(() => undefined);
-  const said = document.querySelector('[data-said]');
-  if (said) said.textContent = response ? await response.text() : 'drill does not answer.';
-  return response?.ok;
+  const failure = document.querySelector('[data-failed]');
+  failure.textContent = '';
+  try {
+    await askDrill({ method: 'POST', body });
+    return true;
+  } catch ({ message }) {
+    failure.textContent = `${dataset.ifFailed} ${message}`;
+    return false;
+  }
 }

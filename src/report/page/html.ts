@@ -75,7 +75,8 @@ export function document(page: {
   readonly main: Part;
   readonly footer: Part;
 }): string {
-  const sheets = [...common.slice(0, -2), ...(page.styles ?? []), ...common.slice(-2)];
+  const own = [...(page.styles ?? []), ...(page.isLive ? ['live'] : [])];
+  const sheets = [...common.slice(0, -2), ...own, ...common.slice(-2)];
   const style = inlineStyle(sheets.map((name) => sourceOf(`./styles/${name}.css`)).join('\n'));
   const script = inlineScript(page.scripts.map((name) => sourceOf(`./${name}`)).join('\n'));
   const policy = `default-src 'none'; style-src ${style.hash}; script-src ${script.hash};${page.isLive ? " connect-src 'self';" : ''} base-uri 'none'; form-action 'none'`;
@@ -91,12 +92,20 @@ export function document(page: {
         ${style.element}
       </head>
       <body>
+        ${page.isLive ? banners() : null}
         <main ${page.isLive ? html`data-live` : null}>${page.main}</main>
         <footer>${page.footer}</footer>
         ${script.element}
       </body>
     </html> `.toString();
 }
+
+/** `live.js` and `actions.js` fill them. */
+const banners = (): Safe =>
+  html`<div class="banners">
+    <p data-failed role="alert"></p>
+    <p data-disconnected role="alert"></p>
+  </div>`;
 
 const sourceOf = (file: string): string => readFileSync(new URL(file, import.meta.url), 'utf8');
 
