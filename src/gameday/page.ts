@@ -1,7 +1,7 @@
 import type { Look } from '../report/looks.ts';
 import { duration, instant, sentenceCase } from '../lib/format.ts';
 import { lanesSection } from '../report/page/charts/lanes.ts';
-import { document, html, lines, type Safe, figureList, row, table } from '../report/page/html.ts';
+import { document, html, lines, type Safe, figureList, row, scrolling, table } from '../report/page/html.ts';
 import { byGap, checklist, type Day, followUps, noteKinds, reactions } from './day.ts';
 
 /** What the page shows beyond the day itself. */
@@ -128,8 +128,7 @@ function actions(day: Day, isStopping: boolean): Safe {
 const stages = (day: Day, { live }: Now): Safe =>
   html`<section>
     <h2>Stages</h2>
-    <div class="scroll" tabindex="0" role="region" aria-label="Stages">
-      ${table(
+    ${scrolling('Stages', table(
         'stages',
         ['Stage', 'Expected', 'Result', 'Took'],
         day.stages.map(({ title, expected = '', state, result = '', report, startedMs, endedMs }) =>
@@ -141,8 +140,7 @@ const stages = (day: Day, { live }: Now): Safe =>
             startedMs === undefined || endedMs === undefined ? '' : duration(endedMs - startedMs),
           ]),
         ),
-      )}
-    </div>
+      ))}
   </section>`;
 
 const stageWord = (state: Day['stages'][number]['state'], isOver: boolean): string =>
@@ -155,8 +153,7 @@ const linkTo = (report: string, token: string | undefined): string =>
 const hypothesis = (day: Day): Safe =>
   html`<section>
     <h2>Hypothesis</h2>
-    <div class="scroll" tabindex="0" role="region" aria-label="Hypothesis">
-      ${table(
+    ${scrolling('Hypothesis', table(
         'hypothesis',
         ['Must hold', 'Now', 'Did not hold', 'Had no data'],
         day.hypothesis.map((each) =>
@@ -167,8 +164,7 @@ const hypothesis = (day: Day): Safe =>
             spansText(each.missing),
           ]),
         ),
-      )}
-    </div>
+      ))}
   </section>`;
 
 const breaksText = ({ broken, doubtful = [] }: Day['hypothesis'][number]): string =>
@@ -253,11 +249,11 @@ const notes = ({ notes: all }: Day): Safe | null =>
     ? null
     : html`<section>
         <h2>Notes</h2>
-        ${table(
+        ${scrolling('Notes', table(
           'notes',
           ['At', 'Kind', 'Note', 'By'],
           all.map(({ t, kind, text, by = '' }) => row([duration(t), kind, text, by])),
-        )}
+        ))}
       </section>`;
 
 function tasks(day: Day): Safe | null {
@@ -286,11 +282,11 @@ function comparison(day: Day, previous: Day | undefined): Safe | null {
   const before = figures(previous);
   return html`<section>
     <h2>Compared with ${instant(previous.startedAt)}</h2>
-    ${table(
+    ${scrolling('Comparison', table(
       'comparison',
       ['', 'This time', 'Last time'],
       Object.entries(figures(day)).map(([name, value]) => row([name, value, before[name] ?? ''])),
-    )}
+    ))}
   </section>`;
 }
 
