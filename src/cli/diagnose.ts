@@ -1,4 +1,4 @@
-import { writeFileSync } from 'node:fs';
+import { chmodSync, statSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import {
   isReadable,
@@ -133,7 +133,11 @@ async function newestBackupOf(
 
 function save(path: string, state: ClusterState): void {
   explained(
-    () => writeFileSync(path, `${JSON.stringify(state, null, 2)}\n`),
+    () => {
+      // `mode` applies only to a new file.
+      if (statSync(path, { throwIfNoEntry: false })?.isFile()) chmodSync(path, 0o600);
+      writeFileSync(path, `${JSON.stringify(state, null, 2)}\n`, { mode: 0o600 });
+    },
     (reason) => `Cannot write ${path}: ${reason}.`,
   );
 }

@@ -1,6 +1,9 @@
+import { statSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { drillHere } from '../fixtures/drill.ts';
 import { type FakeMember, startFakeMembers } from '../fixtures/fake-members.ts';
+import { temporaryFolder, written } from '../fixtures/snapshots.ts';
 
 async function perform(members: readonly FakeMember[], ...words: readonly string[]) {
   await using cluster = await startFakeMembers(members);
@@ -36,4 +39,12 @@ test('a broken cluster is a finding in JSON, and blocks an upgrade', async () =>
 test('a cluster that refuses drill is not broken', async () => {
   const refusing = [{ fails: { Alarm: 'permission denied' } }];
   expect(await perform(refusing, 'diagnose', '--quick')).toMatchObject({ exitCode: 3 });
+});
+
+test('only its owner can read a saved state, also if it replaces a file', async () => {
+  using folder = temporaryFolder();
+  for (const path of [join(folder.path, 'new.json'), written(folder.path, '', 'old.json')]) {
+    await perform([{}], 'diagnose', '--quick', '--save', path);
+    expect(statSync(path).mode & 0o777).toBe(0o600);
+  }
 });

@@ -14,9 +14,13 @@ const answersWithinMs = 5000;
 /** `/registry/events/`, `/users/`, `app/`, or the part of a name before its first digit. `/registry/` would hide its kinds. */
 const prefixPattern = /^(\/[^/]+\/[^/]+\/|(?!\/registry\/)\/?[^/]+\/|[^\d/]+)/;
 
-/** States are sent to others, so a key without a prefix shows only its first letters. */
-const beginningOf = (key: Buffer): Buffer =>
-  key.subarray(0, Math.min(4, Math.ceil(key.length / 2)));
+/** States are sent to others, and a part of a path that only a few keys share may be a token or a name. */
+const manyKeys = 50;
+/** These tell which Kubernetes uses the cluster, and name nothing of its owner. */
+const wellKnown =
+  /^(\/(registry|kubernetes\.io)\/([^/]+\.k8s\.io|masterleases|events|leases|pods)\/|\/bootstrap\/|compact_rev_key)$/;
+
+type Prefix = NonNullable<ClusterState['prefixes']>[number];
 
 /**
  * Estimates how much the keys below each prefix take, from their number and the size of the first few. Reads no old
@@ -32,7 +36,7 @@ export async function readPrefixes(target: EtcdTarget): Promise<ClusterState['pr
       { key, rangeEnd, serializable: true, ...options },
       answersWithinMs,
     );
-  const found: { prefix: string; keys: number; bytes: number }[] = [];
+  const found: Prefix[] = [];
   let from: Buffer = Buffer.of(0);
   try {
     for (;;) {
@@ -50,7 +54,7 @@ export async function readPrefixes(target: EtcdTarget): Promise<ClusterState['pr
       const bytes = kvs.reduce((sum, { key, value }) => sum + key.length + value.length, 0);
       const keys = Number(count);
       found.push({
-        prefix: (known === name && !name.endsWith('/') ? beginningOf(prefix) : prefix).toString(),
+        prefix: prefix.toString(),
         keys,
         bytes: (keys * bytes) / Math.max(1, kvs.length),
       });
@@ -66,5 +70,18 @@ export async function readPrefixes(target: EtcdTarget): Promise<ClusterState['pr
       error,
     );
   }
-  return found.toSorted((a, b) => b.bytes - a.bytes);
+  const byFirstPart = merged(found, (prefix) => /^\/[^/]+\//.exec(prefix)?.[0] ?? '');
+  return merged(byFirstPart, () => '').toSorted((a, b) => b.bytes - a.bytes);
+}
+
+/** Counts each prefix that must not be named under a shorter one. */
+function merged(all: readonly Prefix[], shorten: (prefix: string) => string): Prefix[] {
+  const groups = Map.groupBy(all, ({ prefix, keys }) =>
+    keys >= manyKeys || wellKnown.test(prefix) ? prefix : shorten(prefix),
+  );
+  return [...groups].map(([prefix, parts]) => ({
+    prefix,
+    keys: parts.reduce((sum, { keys }) => sum + keys, 0),
+    bytes: parts.reduce((sum, { bytes }) => sum + bytes, 0),
+  }));
 }

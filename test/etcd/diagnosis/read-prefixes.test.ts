@@ -4,81 +4,55 @@ import type { AddressInfo } from 'node:net';
 import { fromBinary } from '@bufbuild/protobuf';
 import { expect, test } from 'vitest';
 import { readPrefixes } from '../../../src/etcd/diagnosis/read-prefixes.ts';
-import { mostBelow } from '../../../src/etcd/diagnosis/rules/space.ts';
 import { RangeRequestSchema, RangeResponseSchema } from '../../../src/etcd/proto/etcd_pb.js';
 import { answer, startFakeEtcd } from '../../fixtures/fake-etcd.ts';
 
-/** Serves one key below each prefix, with a value of this size. */
-const startWith = (sizes: ReadonlyMap<string, number>) =>
-  startFakeEtcd((_, request) => {
+/** The prefixes of a member that has these keys, each with a value of 100 bytes. */
+async function prefixesOf(names: readonly string[]) {
+  await using server = await startFakeEtcd((_, request) => {
     const { key, rangeEnd, limit, keysOnly } = fromBinary(RangeRequestSchema, request);
     const [from, end] = [key, rangeEnd].map((each) => Buffer.from(each).toString('latin1'));
-    const found = [...sizes]
-      .map(([prefix, size]) => ({ name: `${prefix}key`, size }))
-      .filter(({ name }) => name >= from! && (end === '\0' || name < end!))
-      .toSorted((a, b) => (a.name < b.name ? -1 : 1));
-    const kvs = found.slice(0, Number(limit)).map(({ name, size }) => ({
+    const found = names.filter((name) => name >= from! && (end === '\0' || name < end!)).toSorted();
+    const kvs = found.slice(0, Number(limit)).map((name) => ({
       key: Buffer.from(name),
-      value: new Uint8Array(keysOnly ? 0 : size),
+      value: new Uint8Array(keysOnly ? 0 : 100),
     }));
     return answer(RangeResponseSchema, { kvs, count: BigInt(found.length) });
   });
+  const prefixes = (await readPrefixes({ member: 'm1', address: server.address })) ?? [];
+  return Object.fromEntries(prefixes.map(({ prefix, keys }) => [prefix, keys]));
+}
 
-test('does not call a prefix the largest if it has not told all of them apart', async () => {
-  const resources = Array.from({ length: 300 }, (_, index) => `/registry/r${index + 100}/`);
-  const sizes = new Map(resources.map((prefix) => [prefix, 10]));
-  sizes.set('/registry/events/', 50_000).set('/registry/secrets/', 100_000);
-  const read = async () => {
-    await using server = await startWith(sizes);
-    return await readPrefixes({ member: 'm1', address: server.address });
-  };
-  const members = [
-    {
-      name: 'm1',
-      version: '',
-      isLearner: false,
-      wasLearner: false,
-      dbSizeBytes: 170_000,
-      snapshotIndex: 0,
-    },
-  ];
-  const prefixes = (await read()) ?? [];
-  expect(prefixes.reduce((sum, { keys }) => sum + keys, 0)).toBe(sizes.size);
-  expect(mostBelow({ members, prefixes })).toBe('');
-  for (const prefix of resources.slice(9)) sizes.delete(prefix);
-  expect(mostBelow({ members, prefixes: (await read()) ?? [] })).toBe(
-    ' (most of it is below /registry/secrets/)',
-  );
-  const sampled = [{ prefix: 'config/', keys: 250, bytes: 100_000 }];
-  expect(mostBelow({ members, prefixes: sampled })).toBe(
-    ' (most of it is below config/ if all 250 keys there are as large as the first 10)',
-  );
+const keys = (count: number, name: (index: number) => string): string[] =>
+  Array.from({ length: count }, (_, index) => name(index));
+
+test('names a prefix only if many keys share it', async () => {
+  const sessions = keys(60, (index) => `/sessions/token${index}/user`);
+  const events = keys(50, (index) => `/app/events/${index}`);
+  const single = ['/users/ann@', '4111-1111', 'secret', 'token/user'];
+  expect(await prefixesOf([...sessions, ...events, ...single])).toEqual({
+    '/sessions/': 60,
+    '/app/events/': 50,
+    '': 4,
+  });
+});
+
+test('names the prefixes by which Kubernetes is known, however small', async () => {
+  expect(await prefixesOf(['/registry/pods/a', '/bootstrap/token', '/registry/own/a'])).toEqual({
+    '/registry/pods/': 1,
+    '/bootstrap/': 1,
+    '': 1,
+  });
 });
 
 test('counts a key once if one prefix begins with another', async () => {
-  await using server = await startWith(
-    new Map([
-      ['app/', 1000],
-      ['app1', 10],
-    ]),
-  );
-  expect(await readPrefixes({ member: 'm1', address: server.address })).toEqual([
-    { prefix: 'app/', keys: 1, bytes: 1007 },
-    { prefix: 'app', keys: 1, bytes: 17 },
-  ]);
+  const names = [...keys(50, (index) => `app/${index}`), ...keys(60, (index) => `app${index}`)];
+  expect(await prefixesOf(names)).toEqual({ 'app/': 50, app: 60 });
 });
 
-test('no prefix is a whole key', async () => {
-  const names = ['/registry/a', '/registry/pods/', '/users/ann@', '/users/bob@', '4111-', 'secret'];
-  await using server = await startWith(new Map(names.map((name) => [name, 0])));
-  const prefixes = await readPrefixes({ member: 'm1', address: server.address });
-  expect(prefixes?.map(({ prefix }) => prefix).toSorted()).toEqual([
-    '/reg',
-    '/registry/pods/',
-    '/users/',
-    '4111',
-    'secr',
-  ]);
+test('counts all keys if there are more prefixes than it reads', async () => {
+  const names = keys(300, (index) => `/registry/r${index}/a`);
+  expect(await prefixesOf(names)).toEqual({ '/registry/': 200, '': 100 });
 });
 
 test('a member that ends during the read is an error, but a refusal is none', async () => {

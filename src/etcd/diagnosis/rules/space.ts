@@ -73,15 +73,14 @@ export function howToAlignQuotas({ members }: ClusterState): string | undefined 
     : undefined;
 }
 
-/** The largest prefix, as an estimate. Nothing if a larger one may not have been told apart. */
+/** The largest prefix, as an estimate. Nothing unless it takes most of the database. */
 export function mostBelow(state: Pick<ClusterState, 'members' | 'prefixes'>): string {
   const { members, prefixes = [] } = state;
   if (estimatedBytes(state) === undefined) return '';
   // Old revisions and free pages take the rest, and they may be those of any prefix.
   const all = Math.max(...members.map(({ dbSizeBytes }) => dbSizeBytes));
   const [largest] = prefixes;
-  const isWhole = prefixes.every(({ prefix }) => prefix !== '');
-  if (!largest || !isWhole || largest.bytes <= all / 2) return '';
+  if (!largest?.prefix || largest.bytes <= all / 2) return '';
   const { prefix, keys } = largest;
   const assumed =
     keys > sampled
