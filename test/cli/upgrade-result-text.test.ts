@@ -56,6 +56,10 @@ const startedIn = (month: string): ClusterState => ({
 const withoutHttp = { quotaBytes: undefined, reaches: undefined, commandLine: undefined };
 
 test.each<[string, ClusterState]>([
+  ['the variables and configuration files', facts('3.5.0')],
+  ['the flags of m1, m2 and m3', facts('3.5.0', withoutHttp)],
+  ['it is in no named volume', facts('3.6.0', { ...withMachines, hasNoVolume: true })],
+  ['could not read the settings and files', facts('3.6.0', { hasUnreadMachine: true })],
   ['a downgrade to 3.4 is still enabled', on35({ isDowngradeUnknown: true })],
   ['same values, because that needs the role root', { ...unhashed({}), lacksRoot: true }],
   ['same values, because no answer', unhashed({ notHashed: 'no answer' })],
@@ -104,11 +108,9 @@ test('a confirmation covers neither another doubt about certificates, nor a refu
 });
 
 test.each<[string, ClusterState]>([
-  ['the variables and configuration files', facts('3.5.0')],
   ['whether a variable or file sets `force-new-cluster`', facts('3.5.0')],
   ['when the authority', on35({ certificates: [peer] })],
   ['of m1 and m2 were replaced since their start', startedIn('2026-07')],
-  ['the flags of m1, m2 and m3', facts('3.5.0', withoutHttp)],
   ['no metrics: `--on` with hosts or containers reads it', facts('3.5.0', withoutHttp)],
   ['do not serve `etcd_network_active_peers`', facts('3.5.0', withoutHttp)],
   [
@@ -123,10 +125,8 @@ test.each<[string, ClusterState]>([
     on35({ members: [member('m1'), member('m2'), member('m3', '3.5.36')] }),
   ],
 ])('a healthy cluster is safe as far as checked: %s', (what, state) => {
-  const text = resultText(state, '3.6.17', []);
-  expect(text).toMatch(/^Safe to change to 3\.6\.17, as far as checked: /);
-  expect(text).toContain(what);
-  expect(resultCode(state, '3.6.17', [])).toBe(0);
+  expect(resultText(state, '3.6.17', [], ['flags'])).toContain(what);
+  expect(resultCode(state, '3.6.17', [], ['flags'])).toBe(0);
 });
 
 test('is safe without a reservation for a patch release, if everything was read', () => {
@@ -137,7 +137,7 @@ test('is safe without a reservation for a patch release, if everything was read'
 
 test('a single member needs no peer certificate', () => {
   const state = on35({ members: [member('m1')], certificates: [{ whose: peer.whose }] });
-  expect(resultCode(state, '3.6.17', [])).toBe(0);
+  expect(resultCode(state, '3.6.17', [], ['flags'])).toBe(0);
   expect(diagnose(state, ['certificates']).passed).toMatchObject([
     { why: 'no announced address uses a certificate' },
   ]);
@@ -149,7 +149,7 @@ test('lists the reasons against a change, and the flags that the new version lac
     'Not safe to change to 3.7.3:',
     '  unwell: m1 is a learner.',
     '    First: Promote m1, or remove it.',
-    'Not checked: the variables and configuration files of the members, which etcd does not report. 3.7.3 does not start with `--discovery`, `--discovery-proxy`, `--experimental-*`, and ignores them as `ETCD_…` variables. `--on` checks this.',
+    'Not checked: the variables and configuration files of the members, which etcd does not report. 3.7.3 does not start with `--discovery`, `--discovery-proxy`, `--experimental-*`, and ignores them as `ETCD_…` variables. `--on` checks this. If you checked this yourself, confirm with `--checked flags`.',
   ]);
   expect(resultCode(facts('3.6.0'), '3.7.3', [refusal])).toBe(1);
 });
@@ -214,7 +214,7 @@ test.each([
   expect(text).toMatch(/^Unknown whether it is safe/);
   expect(text).toContain(`the newest release that this version of drill knows is ${newest}.`);
   expect(resultCode(facts(cluster), to, [])).toBe(2);
-  expect(resultCode(facts(cluster), to, [], [`etcd-${to}`])).toBe(0);
+  expect(resultCode(facts(cluster), to, [], [`etcd-${to}`, 'flags'])).toBe(0);
 });
 
 test('names the flag that members of 3.4 need to join newer ones', () => {

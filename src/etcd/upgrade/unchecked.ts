@@ -86,7 +86,7 @@ function force({ members }: ClusterState): Unchecked {
 function unreadMachines({ members }: ClusterState): Unchecked[] {
   const unread = members.filter(({ hasUnreadMachine }) => hasUnreadMachine);
   const what = `whether ${nameList(unread)} would come back from a restart: drill could not read the settings and files. Check that the cluster file names the right host or container`;
-  return unread.length === 0 ? [] : [{ name: 'machines', what, isUsual: true }];
+  return unread.length === 0 ? [] : [{ name: 'machines', what, isUsual: false }];
 }
 
 const hint = (members: ClusterState['members']): string =>
@@ -122,7 +122,8 @@ const unknownReleases = ({ members }: ClusterState, to: string): Unchecked[] =>
 function flags({ members }: ClusterState, to: string): Unchecked[] {
   const unread = members.filter((member) => member.version !== '' && member.flags === undefined);
   const refused = [...new Set(unread.flatMap(({ version }) => flagsUnknownTo(to, version)))];
-  if (refused.length === 0) return [];
+  const isOtherMinor = unread.some(({ version }) => minorOf(version) !== minorOf(to));
+  if (refused.length === 0 && !isOtherMinor) return [];
   const silent = unread.filter(({ commandLine }) => commandLine === undefined);
   const what =
     silent.length > 0
@@ -131,11 +132,12 @@ function flags({ members }: ClusterState, to: string): Unchecked[] {
   const isUpgrade = unread.some(({ version }) => minorOf(version) < minorOf(to));
   const named = (isUpgrade ? refused : refused.slice(0, 3)).map((flag) => `\`${flag}\``).join(', ');
   const except = named.includes('=') ? ', but not those with a value' : '';
+  const known = `. ${to} does not start with ${isUpgrade ? '' : 'later flags such as '}${named}, and ignores them as \`ETCD_…\` variables${except}`;
   return [
     {
       name: 'flags',
-      what: `the ${what}, which etcd does not report. ${to} does not start with ${isUpgrade ? '' : 'later flags such as '}${named}, and ignores them as \`ETCD_…\` variables${except}${hint(members)}`,
-      isUsual: true,
+      what: `the ${what}, which etcd does not report${named && known}${hint(members)}`,
+      isUsual: !isOtherMinor,
     },
   ];
 }
@@ -182,7 +184,7 @@ function doubtfulStarts(state: ClusterState): Unchecked[] {
 function volumes({ members }: ClusterState): Unchecked[] {
   const bare = members.filter(({ hasNoVolume }) => hasNoVolume);
   const what = `whether the data of ${nameList(bare)} survives the change: it is in no named volume, so a new container may start without it`;
-  return bare.length === 0 ? [] : [{ name: 'volumes', what, isUsual: true }];
+  return bare.length === 0 ? [] : [{ name: 'volumes', what, isUsual: false }];
 }
 
 function dataFiles({ members }: ClusterState): Unchecked[] {
