@@ -17,6 +17,7 @@ import { type ClusterState, clusterState } from '../etcd/diagnosis/state.ts';
 import { readDowngrade } from '../etcd/upgrade/read-downgrade.ts';
 import { readV2Keys } from '../etcd/upgrade/read-v2-keys.ts';
 import { DrillError, type ExitCode, exitCode, explained } from '../lib/errors.ts';
+import { nameList } from '../lib/listed.ts';
 import { readText } from '../lib/read-text.ts';
 import { describeIssue } from '../lib/schema-issue.ts';
 import { visible } from '../lib/format.ts';
@@ -65,6 +66,7 @@ export default command({
   exitCodes: {
     0: 'No failure was found; there may be warnings and incomplete checks',
     1: 'Something is broken, or will be within a day',
+    2: 'No failure was found, but a member or its machine could not be read',
     3: 'The cluster could not be read',
   },
   run: async (given) => {
@@ -80,7 +82,11 @@ export default command({
     }
     if (given.save !== undefined) save(given.save, state);
     const diagnosis = diagnose(state);
-    return report(diagnosis, diagnosisText(state, diagnosis, given), given);
+    const code = report(diagnosis, diagnosisText(state, diagnosis, given), given);
+    const unread = state.members.filter((each) => each.id === undefined || each.hasUnreadMachine);
+    if (code !== exitCode.held || unread.length === 0) return code;
+    warnings.write(`drill: Inconclusive: could not read all of ${visible(nameList(unread))}.\n`);
+    return exitCode.inconclusive;
   },
 });
 

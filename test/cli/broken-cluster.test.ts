@@ -1,4 +1,4 @@
-import { statSync } from 'node:fs';
+import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { drillHere } from '../fixtures/drill.ts';
@@ -47,4 +47,22 @@ test('only its owner can read a saved state, also if it replaces a file', async 
     await perform([{}], 'diagnose', '--quick', '--save', path);
     expect(statSync(path).mode & 0o777).toBe(0o600);
   }
+});
+
+test.for([
+  ['a member that only its peers reach', { id: undefined, listedId: '2', unhealthy: 'refused' }, 2],
+  ['a machine that could not be read', { hasUnreadMachine: true }, 2],
+  ['nothing unread', {}, 0],
+] as const)('exits for %s', async ([, second, exitCode]) => {
+  using folder = temporaryFolder();
+  const path = join(folder.path, 'state.json');
+  await perform([{}, {}, {}], 'diagnose', '--quick', '--save', path);
+  const state = JSON.parse(readFileSync(path, 'utf8')) as { members: object[] };
+  Object.assign(state.members[0]!, { peers: ['2', '3'] });
+  Object.assign(state.members[1]!, second);
+  writeFileSync(path, JSON.stringify(state));
+  expect(await drillHere(['diagnose', '--from', path])).toMatchObject({
+    exitCode,
+    stderr: exitCode === 0 ? '' : 'drill: Inconclusive: could not read all of m2.',
+  });
 });
