@@ -2,6 +2,7 @@ import { chmodSync, statSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import {
   isReadable,
+  newestBackup,
   newestFinds,
   newestIntactOf,
   withSafeTargets,
@@ -99,6 +100,7 @@ function report(diagnosis: Diagnosis, lines: readonly string[], given: Flags): E
 
 async function read(given: Flags): Promise<ClusterState> {
   const named = await readTargets(given, process.env);
+  const beganMs = Date.now();
   if (!given.quick && process.stderr.isTTY)
     warnings.write(`Watching the cluster for ${watchMs / 1000} s …\n`);
   const { state, voter, answering } = await readCluster(named, {
@@ -106,7 +108,7 @@ async function read(given: Flags): Promise<ClusterState> {
     comparesValues: true,
     machineOf: await machinesIn(given.on, process.env),
   });
-  const backup = await newestBackupOf(state, answering, given.backup ?? 'backups');
+  const backup = await newestBackupOf(state, answering, given.backup ?? 'backups', beganMs);
   // A sample may include a lost key.
   const prefixes = voter && !backup.backupFinds?.lostKeys && (await readPrefixes(voter));
   return {
@@ -124,13 +126,17 @@ async function newestBackupOf(
   { clusterId = '', revision }: ClusterState,
   targets: readonly EtcdTarget[],
   folder: string,
+  beganMs: number,
 ) {
   const backups = await backupsIn(resolve(folder)).catch(() => []);
   const cluster = { clusterId, revision, askedMs: Date.now(), targets };
   const backupFinds = newestFinds(backups, cluster);
   const newest = await newestIntactOf(backups, withSafeTargets(backups, cluster));
   const isBackupUnread = newest !== undefined && !(await isReadable(newest.path));
+  // A backup that was taken while drill read the cluster may be ahead of what it read.
+  const backedUp = newestBackup(backups, beganMs, clusterId)?.manifest.revision ?? 0;
   return {
+    ...(backedUp > revision && { backupAhead: backedUp }),
     backupAt: newest?.manifest.takenAt ?? null,
     backupFinds,
     ...(isBackupUnread && { isBackupUnread }),

@@ -265,6 +265,8 @@ export const clusterState = z.object({
     .optional(),
   /** When the newest known backup was taken; null if there is none. */
   backupAt: z.string().nullable().optional(),
+  /** The revision of the newest backup with this cluster's id, if the cluster is behind it. */
+  backupAhead: z.number().optional(),
   /** What the newest backup found in the database, even if that makes it unusable. */
   backupFinds: z
     .object({

@@ -4685,3 +4685,15 @@ test.each([
     expect(found?.remedy.includes('check users and passwords')).toBe(isSaid);
   },
 );
+
+test('data in no volume is a failure', () => {
+  const { findings } = diagnose({ ...healthy, ...m2({ hasNoVolume: true }) }, ['data-files']);
+  expect(findings).toMatchObject([{ severity: 'failure', member: 'm2' }]);
+});
+
+test('a cluster that is behind its backup has lost data', () => {
+  const { findings } = diagnose({ ...healthy, revision: 1, backupAhead: 201 }, ['backup']);
+  expect(findings).toMatchObject([
+    { severity: 'failure', why: expect.stringContaining('at revision 1, its backup at 201') },
+  ]);
+});

@@ -11,6 +11,7 @@ const dayMs = 86_400_000;
 export const backup: Rule = (state) => {
   const { backupAt, backupFolder } = state;
   if (backupAt === undefined) return { unseen: 'backups' };
+  if (state.backupAhead !== undefined) return { problems: [behindBackup(state)] };
   const right = hasOtherData(state) ? mostAgreeing(state) : [];
   // The cluster file may lead to a member with wrong data.
   const source = right.length > 0 ? { ...state, members: right, clusterFile: undefined } : state;
@@ -37,6 +38,13 @@ export const backup: Rule = (state) => {
       'whether the newest backup is intact, because this user may not read it',
   );
 };
+
+const behindBackup = ({ revision, backupAhead }: ClusterState): Problem => ({
+  severity: 'failure',
+  why: `this cluster is at revision ${revision}, its backup at ${backupAhead}: it has lost data, or was set up anew with the same flags`,
+  remedy:
+    'Keep that backup. `drill restore` brings its data back. If the cluster is meant to start again, move the old backups to another folder',
+});
 
 const v2v3 = 'experimental-enable-v2v3';
 

@@ -23,17 +23,24 @@ export const dataFiles: Rule = (state) => {
   );
 };
 
-function problemOf({ name, lost, lacksSpareLog }: MemberState): Problem | undefined {
-  const warning = { severity: 'warning', member: name } as const;
+function problemOf({ name, lost, hasNoVolume, lacksSpareLog }: MemberState): Problem | undefined {
+  const failure = { severity: 'failure', member: name } as const;
   if (lost !== undefined)
     return {
-      ...warning,
+      ...failure,
       why: `${name} would not come back from a restart: ${lost}`,
       remedy: `Take a backup, and do not restart ${name} until this is repaired`,
     };
+  if (hasNoVolume)
+    return {
+      ...failure,
+      why: `the data of ${name} is in no named volume, so it is lost when its container is replaced`,
+      remedy: `Take a backup. Then stop ${name}, copy its data directory into a volume, and mount the volume there`,
+    };
   if (!lacksSpareLog) return undefined;
   return {
-    ...warning,
+    severity: 'warning',
+    member: name,
     why: `${name} will exit when the current file of its write-ahead log is full: the \`.tmp\` file that etcd had prepared as the next one was deleted`,
     remedy: `Restart ${name} now, while the other members are healthy`,
   };
