@@ -53,6 +53,11 @@ export const activity = z.object({
   grownBytes: z.number(),
   /** The same per second, in the slowest of three parts of the watch. */
   slowestGrowth: z.number().optional(),
+  /** How many more watches it has, and how many it gained per second in the slowest of three parts of the watch. */
+  newWatches: z.number().optional(),
+  slowestWatches: z.number().optional(),
+  /** By how much its memory grew. */
+  memoryGrownBytes: z.number().optional(),
   /** Whether it compacted. */
   hasCompacted: z.boolean().optional(),
   /** By how much its file grew. */

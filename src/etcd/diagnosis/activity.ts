@@ -121,6 +121,8 @@ export function activityBetween(
     grownBytes: grown('etcd_mvcc_db_total_size_in_use_in_bytes'),
     ...(grown('etcd_debugging_mvcc_compact_revision') > 0 && { hasCompacted: true }),
     fileGrownBytes: grown('etcd_mvcc_db_total_size_in_bytes'),
+    newWatches: grown('etcd_debugging_mvcc_watcher_total'),
+    memoryGrownBytes: grown('process_resident_memory_bytes'),
     newKeys: grown('etcd_debugging_mvcc_keys_total') / puts,
     gainedKeys: Math.max(0, grown('etcd_debugging_mvcc_keys_total')),
     lostKeys: Math.max(0, -grown('etcd_debugging_mvcc_keys_total')),

@@ -16,6 +16,7 @@ import { differentData } from './rules/different-data.ts';
 import { growth } from './rules/growth.ts';
 import { heavyRequests } from './rules/heavy-requests.ts';
 import { knownFlaws } from './rules/known-flaws.ts';
+import { leakedWatches } from './rules/leaked-watches.ts';
 import { learner } from './rules/learner.ts';
 import { leaderChanges } from './rules/leader-changes.ts';
 import { neverStarted } from './rules/never-started.ts';
@@ -51,6 +52,7 @@ export const rules = {
   'peer-address': peerAddress,
   space,
   growth,
+  'leaked-watches': leakedWatches,
   compaction,
   'rewritten-keys': rewrittenKeys,
   certificates,

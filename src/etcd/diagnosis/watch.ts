@@ -82,8 +82,11 @@ export async function watchMember(
     };
   const activity = activityBetween(first, last, answersMs, recent, reads);
   const defragmentedMs = activity && (activity.defragmentedMs ?? (await ifBrief(target, first)));
-  const slowestGrowth =
-    recent && late && Math.min(growth(first, recent), growth(recent, late), growth(late, last));
+  const slowest = (of: 'grownBytes' | 'newWatches') =>
+    recent &&
+    late &&
+    Math.min(rate(of, first, recent), rate(of, recent, late), rate(of, late, last));
+  const [slowestGrowth, slowestWatches] = [slowest('grownBytes'), slowest('newWatches')];
   const throttled = cpuBefore && cpuAfter && shareThrottled(cpuBefore, cpuAfter);
   const blindMs = Math.round(performance.now() - startMs - awake.read());
   const unreached = unreachedSince(first, last);
@@ -113,7 +116,7 @@ export async function watchMember(
       activity: {
         ...activity,
         ...(defragmentedMs !== undefined && { defragmentedMs }),
-        ...(slowestGrowth !== undefined && { slowestGrowth }),
+        ...(slowestGrowth !== undefined && { slowestGrowth, slowestWatches }),
         ...(throttled !== undefined && { throttled }),
       },
     }),
@@ -126,10 +129,10 @@ async function ifBrief(target: EtcdTarget, first: Reading): Promise<number | und
   return later && activityBetween(first, later, [])?.defragmentedMs;
 }
 
-/** Of the database, in bytes per second. */
-function growth(from: Reading, to: Reading): number {
-  const { grownBytes = 0, seconds = 1 } = activityBetween(from, to, []) ?? {};
-  return grownBytes / seconds;
+/** Per second. */
+function rate(of: 'grownBytes' | 'newWatches', from: Reading, to: Reading): number {
+  const activity = activityBetween(from, to, []);
+  return (activity?.[of] ?? 0) / (activity?.seconds ?? 1);
 }
 
 /** A member that restarts is not connected for a moment, so a connection that is lost gets time to return. */

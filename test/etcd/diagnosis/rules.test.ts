@@ -36,6 +36,7 @@ const idle: Activity = {
   reads: 1000,
   writes: 1000,
   grownBytes: 0,
+  slowestWatches: 0,
 };
 const startedAt = '2026-01-10T00:00:00.000Z';
 const takenAt = '2026-01-10T00:30:00.000Z';
@@ -707,6 +708,11 @@ test('a healthy cluster has no findings, and every rule looks at it', () => {
 
 const single = { members: [{ ...member('m1'), settings: {} }] };
 const broken: readonly [string, Partial<ClusterState>, RegExp][] = [
+  [
+    'leaked-watches',
+    m2(doing({ newWatches: 2000, slowestWatches: 49, memoryGrownBytes: 2 ** 23 })),
+    /m2 gains watches steadily: 2,000 more in 40 s, while its memory grew by 8 MiB/,
+  ],
   [
     'active-alarm',
     {
