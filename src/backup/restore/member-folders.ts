@@ -1,12 +1,15 @@
+import { randomUUID } from 'node:crypto';
 import { existsSync, readdirSync, type Stats, statSync } from 'node:fs';
 import { chmod, lchown, mkdir, open, readdir, rename, rm, rmdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { quoted } from '../../lib/advice.ts';
 import { DrillError, explained } from '../../lib/errors.ts';
+import { tryLock } from '../../lib/try-lock.ts';
 import type { LocalMember } from './planned-member.ts';
 
 /** Subfolder for the files until those of all members are complete. */
-export const unfinished = '.drill-restoring';
+const unfinished = '.drill-restoring';
+const lockFile = 'lock';
 /** Entries that may be in an empty data directory. */
 const harmless = new Set([unfinished, 'lost+found']);
 
@@ -41,37 +44,60 @@ function moveAway(path: string, entries: readonly string[]): string {
 }
 
 /**
- * Creates the folders, lets `fill` write to the subfolder `unfinished` of each, and then moves all
+ * Creates and locks the folders, lets `fill` write to the path `staging` below each, and then moves all
  * files into place. They belong to the owner of the folder, or of the one above if it is new. If anything fails
  * before the move, the folders stay as they were.
  */
 export async function fillFolders(
   members: readonly LocalMember[],
-  fill: () => Promise<void>,
+  fill: (staging: string) => Promise<void>,
 ): Promise<void> {
   const folders = members.flatMap(foldersOf);
-  const made: string[] = [];
-  try {
-    for (const folder of folders) {
-      if (await inFolder(folder, makeFolder)) {
-        made.push(folder.path);
-        await inFolder(folder, (path) => giveTo(statSync(dirname(path)), path));
-      }
-      await inFolder(folder, (path) =>
-        rm(join(path, unfinished), { recursive: true, force: true }),
-      );
-    }
-    await fill();
-    for (const folder of folders) refuseStarted(folder);
-    for (const folder of folders) await inFolder(folder, () => putInPlace(folder));
-  } catch (error) {
-    // An interrupted tool may still be writing.
-    const patiently = { recursive: true, force: true, maxRetries: 5 };
-    for (const { path } of folders) await rm(join(path, unfinished), patiently);
-    for (const path of made) if (readdirSync(path).length === 0) await rmdir(path);
-    throw error;
+  // The tool of a killed restore may still be writing to its own.
+  const staging = join(unfinished, randomUUID());
+  await using cleanup = new AsyncDisposableStack();
+  for (const folder of folders) {
+    await inFolder(folder, (path) => makeFolder(path, cleanup));
+    await inFolder(folder, () => lockFolder(folder, cleanup));
   }
+  refuseOccupied(members);
+  await fill(staging);
+  for (const folder of folders) refuseStarted(folder);
+  for (const folder of folders) await inFolder(folder, (path) => putInPlace(path, staging));
 }
+
+/** Parents are not created, because they are most often typos. */
+async function makeFolder(path: string, cleanup: AsyncDisposableStack): Promise<void> {
+  if (existsSync(path)) return;
+  cleanup.defer(() => removeIfEmpty(path));
+  await mkdir(path, { mode: 0o700 });
+  await giveTo(statSync(dirname(path)), path);
+}
+
+async function removeIfEmpty(path: string): Promise<void> {
+  if (existsSync(path) && readdirSync(path).length === 0) await rmdir(path);
+}
+
+/** Keeps other restores out of a folder, and removes what a killed one has left. */
+async function lockFolder(
+  { owner, what, path }: Folder,
+  cleanup: AsyncDisposableStack,
+): Promise<void> {
+  const subfolder = join(path, unfinished);
+  await mkdir(subfolder, { recursive: true, mode: 0o700 });
+  const lock = cleanup.use(tryLock(join(subfolder, lockFile)));
+  if (lock === undefined)
+    throw new DrillError(
+      `Another \`drill restore\` is writing to the ${what} ${path} of ${owner}. Wait until it has ended, or stop it and run the command again.`,
+    );
+  cleanup.defer(() => removePatiently(subfolder));
+  for (const entry of await readdir(subfolder))
+    if (entry !== lockFile) await removePatiently(join(subfolder, entry));
+}
+
+/** An interrupted tool may still be writing. */
+const removePatiently = (path: string): Promise<void> =>
+  rm(path, { recursive: true, force: true, maxRetries: 5 });
 
 function refuseStarted(folder: Folder): void {
   const { owner, what, path } = folder;
@@ -87,13 +113,6 @@ function foldersOf({ name: owner, walDir, dataDir }: LocalMember): Folder[] {
   const log = { owner, what: 'WAL directory', path: walDir ?? '' } as const;
   const data = { owner, what: 'data directory', path: dataDir } as const;
   return walDir === undefined ? [data] : [log, data];
-}
-
-/** Returns whether the folder is new. Parents are not created, because they are most often typos. */
-async function makeFolder(path: string): Promise<boolean> {
-  if (existsSync(path)) return false;
-  await mkdir(path, { mode: 0o700 });
-  return true;
 }
 
 const inFolder = <T>(
@@ -138,11 +157,10 @@ async function giveTo({ uid, gid }: Stats, path: string): Promise<void> {
   await lchown(path, uid, gid);
 }
 
-async function putInPlace({ path }: Folder): Promise<void> {
-  await giveTo(statSync(path), join(path, unfinished));
-  for (const entry of await readdir(join(path, unfinished)))
-    await rename(join(path, unfinished, entry), join(path, entry));
-  await rmdir(join(path, unfinished));
+async function putInPlace(path: string, staging: string): Promise<void> {
+  const source = join(path, staging);
+  await giveTo(statSync(path), source);
+  for (const entry of await readdir(source)) await rename(join(source, entry), join(path, entry));
   await chmod(path, 0o700);
   await using handle = await open(path);
   await handle.sync();

@@ -5,7 +5,7 @@ import { DrillError } from '../../lib/errors.ts';
 import { runProgram } from '../../docker/setup/run-program.ts';
 import { requireUnchanged } from '../snapshot/open-snapshot.ts';
 import type { Tool } from './find-tool.ts';
-import { fillFolders, refuseOccupied, unfinished } from './member-folders.ts';
+import { fillFolders } from './member-folders.ts';
 import {
   initialCluster,
   type LocalMember,
@@ -32,9 +32,8 @@ const toolWithinMs = 3_600_000;
 /** Creates the data directories of the members on this host, either all of them or none. */
 export async function restoreFiles(plan: RestorePlan, signal?: AbortSignal): Promise<void> {
   const members = localMembers(plan);
-  refuseOccupied(members);
-  await fillFolders(members, async () => {
-    for (const member of members) await runTool(plan, member, signal);
+  await fillFolders(members, async (staging) => {
+    for (const member of members) await runTool(plan, member, staging, signal);
     if (plan.sha256) await requireUnchanged({ path: plan.snapshot, sha256: plan.sha256 });
   });
 }
@@ -42,6 +41,7 @@ export async function restoreFiles(plan: RestorePlan, signal?: AbortSignal): Pro
 async function runTool(
   { tool, snapshot, members, token, bump, isRaw }: RestorePlan,
   { name, peerUrls, dataDir, walDir }: LocalMember,
+  staging: string,
   signal: AbortSignal | undefined,
 ): Promise<void> {
   signal?.throwIfAborted();
@@ -55,8 +55,8 @@ async function runTool(
       token,
       bump,
       isRaw,
-      dataDir: join(data, unfinished),
-      walDir: log && join(log, unfinished),
+      dataDir: join(data, staging),
+      walDir: log && join(log, staging),
     });
   if (tool.kind === 'host') {
     const env = Object.fromEntries(tool.environment.map((each) => each.split('=', 2)));

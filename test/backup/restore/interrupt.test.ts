@@ -1,4 +1,4 @@
-import { chmodSync, existsSync, readdirSync } from 'node:fs';
+import { chmodSync, globSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { readMembers } from '../../../src/backup/restore/planned-member.ts';
@@ -29,7 +29,7 @@ test('an interrupt stops the tool and restores every directory', async () => {
     interrupt.signal,
   );
   const wait = { subject: 'the data directory', withinMs: 10_000, code: 3 } as const;
-  const begun = eventually(wait, () => existsSync(join(dataDir, '.drill-restoring')) || undefined);
+  const begun = eventually(wait, () => globSync('.drill-restoring/*/', { cwd: dataDir })[0]);
   void begun.then(() => interrupt.abort(new Error('interrupted by SIGINT')));
   await expect(work).rejects.toThrow('interrupted by SIGINT');
   expect(readdirSync(folder.path)).toEqual(['etcdutl']);
