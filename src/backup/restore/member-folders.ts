@@ -66,11 +66,16 @@ export async function fillFolders(
   for (const folder of folders) await inFolder(folder, (path) => putInPlace(path, staging));
 }
 
-/** Parents are not created, because they are most often typos. */
-async function makeFolder(path: string, cleanup: AsyncDisposableStack): Promise<void> {
+/** New parents get the usual mode, because the user of etcd has to pass through them. */
+async function makeFolder(
+  path: string,
+  cleanup: AsyncDisposableStack,
+  mode = 0o700,
+): Promise<void> {
   if (existsSync(path)) return;
+  await makeFolder(dirname(path), cleanup, 0o755);
   cleanup.defer(() => removeIfEmpty(path));
-  await mkdir(path, { mode: 0o700 });
+  await mkdir(path, { recursive: true, mode });
   await giveTo(statSync(dirname(path)), path);
 }
 
@@ -122,7 +127,7 @@ const inFolder = <T>(
   explained(
     () => act(path),
     (reason) =>
-      `The ${what} ${path} of ${owner} cannot be made: ${reason}. Name one below a folder that is there, and that this user may write to.`,
+      `The ${what} ${path} of ${owner} cannot be made: ${reason}. Name one that this user may write to.`,
   );
 
 const filesIn = (folder: Folder): string[] =>

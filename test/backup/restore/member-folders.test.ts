@@ -1,5 +1,5 @@
 import { execSync, spawnSync } from 'node:child_process';
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { fillFolders, refuseOccupied } from '../../../src/backup/restore/member-folders.ts';
@@ -72,4 +72,15 @@ test('restores after `kill -9`, and takes nothing from a tool that is still runn
   });
   expect(readdirSync(dataDir)).toEqual(['member']);
   expect(readdirSync(join(dataDir, 'member'))).not.toContain('stale');
+});
+
+test('creates missing parents, and removes them again if the restore fails', async () => {
+  using folder = temporaryFolder();
+  const dataDir = join(folder.path, 'srv/etcd/m1');
+  const fail = () => Promise.reject(new Error('no space'));
+  await expect(restore(dataDir, 'data', fail)).rejects.toThrow('no space');
+  expect(readdirSync(folder.path)).toEqual([]);
+  await restore(dataDir, 'data');
+  expect(readdirSync(dataDir)).toEqual(['member']);
+  expect(statSync(dataDir).mode & 0o777).toBe(0o700);
 });

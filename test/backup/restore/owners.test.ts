@@ -36,12 +36,12 @@ test.skipIf(!isRoot)(
     for (const path of [home, wal]) mkdirSync(path, { mode: 0o700 });
     chownSync(home, etcdUser, etcdUser);
     chownSync(wal, etcdUser + 1, etcdUser);
-    const data = join(home, 'm1');
+    const data = join(home, 'new/m1');
     const members = membersAt(data, wal);
     const tool = toolIn(folder.path);
     await restoreFiles({ snapshot: '/backup.db', members, token: 'drill-test', tool });
     const ownerOf = (path: string) => [statSync(path).uid, statSync(path).gid];
-    for (const path of ['', 'member', 'member/snap', 'member/snap/db'])
+    for (const path of ['..', '', 'member', 'member/snap', 'member/snap/db'])
       expect(ownerOf(join(data, path)), path).toEqual([etcdUser, etcdUser]);
     expect(ownerOf(join(wal, '0.wal'))).toEqual([etcdUser + 1, etcdUser]);
     expect(readdirSync(data)).toEqual(['member']);
