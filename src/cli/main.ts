@@ -1,18 +1,22 @@
-import { exitCode } from '../lib/errors.ts';
+import { exitCode, gravestCode } from '../lib/errors.ts';
 import { drill } from './drill.ts';
+import { watchOutput } from './watch-output.ts';
 
-// A closed pipe (`| head`) or terminal must not end a run before its faults are reverted.
-for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined);
+const flushOutput = watchOutput();
 
 // A scenario or a configuration that calls `process.exit()` must not pass for a success.
-const onEarlyExit = (code: number): void => {
-  if (code !== exitCode.held) return;
+const onEarlyExit = (status: number): void => {
+  if (status !== exitCode.held) return;
   process.stderr.write('drill: A scenario or the configuration ended the process.\n');
   process.exitCode = exitCode.couldNotRun;
 };
 process.once('exit', onEarlyExit);
-process.exitCode = await drill(process.argv.slice(2));
+const code = await drill(process.argv.slice(2));
 process.off('exit', onEarlyExit);
+const lost = await flushOutput();
+if (lost)
+  process.stderr.write(
+    `drill: The output is incomplete: ${lost.message}. Free some space, or redirect it elsewhere.\n`,
+  );
 // Sockets that Docker or etcd keep open must not hold the process once its work is done.
-await new Promise((resolve) => process.stdout.write('', resolve));
-process.exit();
+process.exit(lost ? gravestCode([code, exitCode.couldNotRun]) : code);
