@@ -34,6 +34,7 @@ import { flag } from './flag.ts';
 import type { FlagValues } from './flags.ts';
 import { program, say } from './screen.ts';
 import { membersIn, surveyPlaces } from './shared-cluster.ts';
+import { makeFolder } from '../lib/private-folder.ts';
 import { writableFolder } from './writable-folder.ts';
 
 const flags = {
@@ -251,7 +252,7 @@ function save(
     ...(tls && { tls: files }),
     ...(user !== undefined && { user }),
   };
-  writableFolder(dirname(path), '--save');
+  writableFolder(dirname(path), '--save', makeFolder);
   explained(
     () => writeFileSync(path, stringify(file), { flag: 'wx' }),
     (reason) => `Cannot write ${path}: ${reason}.`,

@@ -9,6 +9,7 @@ import { reportAndRotate } from './backup/report-and-rotate.ts';
 import { missingV2Keys } from './backup/v2-keys.ts';
 import { command, json } from './command.ts';
 import { interruptSignal } from './interrupt.ts';
+import { privateFolder } from '../lib/private-folder.ts';
 import { writableFolder } from './writable-folder.ts';
 import { print, say, warnings } from './screen.ts';
 import { flag } from './flag.ts';
@@ -43,7 +44,7 @@ export default command({
   run: async (flags) => {
     const retention = readRetention(flags.keep, flags['keep-last']);
     const targets = await readTargets(flags, process.env);
-    const folder = writableFolder(resolve(flags.to), '--to');
+    const folder = writableFolder(resolve(flags.to), '--to', privateFolder);
     const signal = interruptSignal({
       doing: 'removing the incomplete backup',
       left: 'a backup in an hour or later removes the incomplete one',

@@ -1,13 +1,15 @@
-import { accessSync, constants, existsSync, mkdirSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { accessSync, constants } from 'node:fs';
 import { explained } from '../lib/errors.ts';
+import { ignoredFolder } from '../lib/private-folder.ts';
 
-/** Creates the folder if needed, and checks that files can be written there. Git ignores a new folder for results. */
-export function writableFolder(path: string, flag = '--output'): string {
+/** Creates the folder with `create` if needed, and checks that files can be written there. */
+export function writableFolder(
+  path: string,
+  flag = '--output',
+  create: (path: string) => unknown = ignoredFolder,
+): string {
   const makeWritable = (): void => {
-    const isNew = !existsSync(path);
-    makeFolder(path);
-    if (isNew && flag === '--output') writeFileSync(join(path, '.gitignore'), '*\n');
+    create(path);
     accessSync(path, constants.W_OK | constants.X_OK);
   };
   explained(
@@ -15,11 +17,4 @@ export function writableFolder(path: string, flag = '--output'): string {
     (reason) => `Cannot write to ${path}: ${reason}. Choose another folder with \`${flag}\`.`,
   );
   return path;
-}
-
-/** Node's recursive `mkdir` never returns below /proc. */
-function makeFolder(path: string): void {
-  if (existsSync(path)) return;
-  makeFolder(dirname(path));
-  mkdirSync(path);
 }
