@@ -1,12 +1,11 @@
 import { resolveSrv } from 'node:dns/promises';
-import { readFileSync } from 'node:fs';
 import { readClusterFile } from '../cluster/attached/cluster-file.ts';
 import type { EtcdTarget } from '../etcd/client.ts';
 import { unixPrefix } from '../etcd/connection.ts';
 import { endpointOf, endpointPattern } from '../etcd/endpoint.ts';
 import { requireUsableTls } from '../etcd/require-usable-tls.ts';
 import { DrillError, explained, messageOf } from '../lib/errors.ts';
-import { textOf } from '../lib/read-text.ts';
+import { readBytes, readText } from '../lib/read-text.ts';
 import { type FlagValues, inGroup } from './flags.ts';
 import { flag } from './flag.ts';
 
@@ -154,7 +153,7 @@ export function readCredentials(
   const password =
     file === undefined
       ? (env['DRILL_PASSWORD'] ?? env['ETCDCTL_PASSWORD'] ?? (name === usual ? own : undefined))
-      : textOf(read({ path: file, text: `--password-file ${file}` })).replace(/\r?\n$/, '');
+      : passwordIn(file);
   if (password === undefined || password === '')
     throw new DrillError(
       `${user === undefined ? `\`ETCDCTL_USER=${name}\`` : `\`--user ${name}\``} needs a password: set ETCDCTL_PASSWORD or use \`--password-file\`.`,
@@ -181,8 +180,14 @@ function setting(
   return path === undefined ? undefined : { path, text: `${variable}=${path}` };
 }
 
+const passwordIn = (file: string): string =>
+  explained(
+    () => readText(file).replace(/\r?\n$/, ''),
+    (reason) => `Cannot read \`--password-file ${file}\`: ${reason}.`,
+  );
+
 const read = ({ path, text }: FileSetting): Buffer =>
   explained(
-    () => readFileSync(path),
+    () => readBytes(path),
     (reason) => `Cannot read \`${text}\`: ${reason}.`,
   );

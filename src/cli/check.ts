@@ -1,6 +1,6 @@
 import { type ForeignFormat, foreignFormats, judgeForeign } from '../checker/foreign.ts';
 import { exitCode, explained } from '../lib/errors.ts';
-import { readText } from '../lib/read-text.ts';
+import { readText, sizeLimits } from '../lib/read-text.ts';
 import { layoutOf } from '../report/formats/terminal/layout.ts';
 import { liveScreen } from '../report/formats/terminal/live.ts';
 import { verdictLines } from '../report/formats/terminal/result.ts';
@@ -87,6 +87,6 @@ const codes = {
 
 const read = (path: string): string =>
   explained(
-    () => readText(path),
+    () => readText(path, sizeLimits.recorded),
     (reason) => `Cannot read ${path}: ${reason}.`,
   );

@@ -19,7 +19,7 @@ import { readDowngrade } from '../etcd/upgrade/read-downgrade.ts';
 import { readV2Keys } from '../etcd/upgrade/read-v2-keys.ts';
 import { DrillError, type ExitCode, exitCode, explained } from '../lib/errors.ts';
 import { nameList } from '../lib/listed.ts';
-import { readText } from '../lib/read-text.ts';
+import { readText, sizeLimits } from '../lib/read-text.ts';
 import { describeIssue } from '../lib/schema-issue.ts';
 import { visible } from '../lib/format.ts';
 import { accessFlags, on, readTargets } from './access.ts';
@@ -156,7 +156,7 @@ function save(path: string, state: ClusterState): void {
 
 function readSaved(path: string): ClusterState {
   const input: unknown = explained(
-    () => JSON.parse(readText(path)),
+    () => JSON.parse(readText(path, sizeLimits.recorded)),
     (reason) =>
       `Cannot read \`--from ${path}\`: ${reason}. \`drill diagnose --save\` writes such files.`,
   );

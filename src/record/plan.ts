@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { explained } from '../lib/errors.ts';
-import { readText } from '../lib/read-text.ts';
+import { readText, sizeLimits } from '../lib/read-text.ts';
 
 /**
  * `plan.json`: what a command with several runs intends to do, written before the first one starts. Every shard
@@ -36,7 +36,7 @@ export function readPlan(folder: string): Plan | undefined {
   const path = join(folder, planFile);
   if (!existsSync(path)) return undefined;
   return explained(
-    () => planSchema.parse(JSON.parse(readText(path))),
+    () => planSchema.parse(JSON.parse(readText(path, sizeLimits.recorded))),
     (reason) => `Could not read the plan ${path}: ${reason}`,
   );
 }

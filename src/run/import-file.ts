@@ -2,6 +2,7 @@ import { readFileSync, realpathSync, statSync } from 'node:fs';
 import { registerHooks } from 'node:module';
 import { extname } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import { readText } from '../lib/read-text.ts';
 
 const indexUrl = new URL(`../index${extname(import.meta.url)}`, import.meta.url).href;
 const ownUrl = new URL('.', indexUrl).href;
@@ -19,8 +20,8 @@ const imports = new Map<string | undefined, Set<string>>();
  * any of them, they are loaded anew.
  */
 export async function importFile(path: string): Promise<{ readonly default?: unknown }> {
-  // PowerShell saves UTF-16, which Node cannot read.
-  if (readFileSync(path)[0] === 0xff) throw new Error('it is in UTF-16. Save it as UTF-8.');
+  // Node would load a file of any size, and garble one in another encoding.
+  readText(path);
   // Drill's own files need no hooks, which would make each slower.
   await import(indexUrl);
   if (!hooked) registerHooks({ resolve: resolveAndRecord, load: loadAsModule });

@@ -36,14 +36,6 @@ test.for(['18667', "'#18667'", 'https://github.com/etcd-io/etcd/issues/18667'])(
   },
 );
 
-test('reads a file that PowerShell saved', () => {
-  using folder = temporaryFolder();
-  const path = join(folder.path, 'accepted.yaml');
-  const entry = "- { check: durable, versions: '*', reason: known, expires: 2027-06-30 }\r\n";
-  writeFileSync(path, `\uFEFF${entry}`, 'utf16le');
-  expect(acceptedBugs(path)).toMatchObject([{ check: 'durable' }]);
-});
-
 test('an entry may take the fields of another one', () => {
   using folder = temporaryFolder();
   const path = join(folder.path, 'accepted.yaml');

@@ -138,8 +138,8 @@ test('names a wrong setting as it was given', async () => {
   );
 });
 
-test('reads a password that PowerShell saved', () => {
+test('reads a password that Notepad saved', () => {
   using saved = temporaryFolder();
-  const file = written(saved.path, Buffer.from('\uFEFFsecret\r\n', 'utf16le'));
+  const file = written(saved.path, Buffer.from('\uFEFFsecret\r\n'));
   expect(readCredentials({ user: 'root', 'password-file': file }, {})?.password()).toBe('secret');
 });

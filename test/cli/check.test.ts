@@ -55,7 +55,7 @@ test('finds a stale read in a file from Windows', async () => {
   const text = [...lines, '1\t:ok\t:read\t2', '0\t:invoke\t:write\t3']
     .map((line) => `INFO  jepsen.util - ${line}`)
     .join('\r\n');
-  for (const bytes of [Buffer.from(text), Buffer.from(`\ufeff${text}`, 'utf16le')]) {
+  for (const bytes of [Buffer.from(text), Buffer.from(`\ufeff${text}`)]) {
     writeFileSync(path, bytes);
     const { exitCode, stdout } = await check('--format', 'jepsen-register', path);
     expect(stdout).toContain('3 operations: not linearizable');

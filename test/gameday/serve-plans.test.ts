@@ -64,14 +64,6 @@ test('runs a plan at its time in its time zone, once', async () => {
   expect(lines.at(-1)).toBe('a: next on 2026-12-22T08:00:00.000Z');
 });
 
-test('serves a plan that PowerShell saved', async () => {
-  write('a', '0 9 * * 2', 'a.yaml');
-  const path = join(folder.path, 'a.yaml');
-  writeFileSync(path, `\uFEFF${readFileSync(path, 'utf8')}`, 'utf16le');
-  const lines = await serveFor(1, { run: async () => undefined });
-  expect(lines).toEqual(['a: next on 2026-12-15T08:00:00.000Z']);
-});
-
 test('one game day at a time uses a cluster', async () => {
   write('a', '0 9 * * *', 'staging.yaml');
   write('b', '1 9 * * *', 'staging.yaml');

@@ -152,7 +152,7 @@ test('loads a file whose path looks like a glob, and names UTF-16 as a cause', a
   writeFileSync(wide, `\uFEFF${good}`, 'utf16le');
   expect(await loadNatively([odd, wide])).toEqual([
     expect.stringContaining('"Break it."'),
-    expect.stringContaining('it is in UTF-16. Save it as UTF-8.'),
+    expect.stringContaining('is not UTF-8 text.'),
   ]);
 });
 

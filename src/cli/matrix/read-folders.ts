@@ -3,7 +3,7 @@ import { daySchema } from '../../gameday/day.ts';
 import { codeOfDay, judgeDay } from '../../gameday/judge-day.ts';
 import { dayFile } from '../../gameday/write-report.ts';
 import { explained } from '../../lib/errors.ts';
-import { readText } from '../../lib/read-text.ts';
+import { readText, sizeLimits } from '../../lib/read-text.ts';
 import { type Plan, planFile, plannedSeeds, readPlan } from '../../record/plan.ts';
 import { amount } from '../../lib/format.ts';
 import { type EarlierResult, isIn, readEarlier } from '../../report/matrix/earlier-results.ts';
@@ -127,7 +127,7 @@ const savedDay = daySchema.partial().required({ state: true });
 /** A game day may fail although all its drills passed. */
 function dayFinding(path: string): Finding {
   const saved = explained(
-    () => savedDay.parse(JSON.parse(readText(path))),
+    () => savedDay.parse(JSON.parse(readText(path, sizeLimits.recorded))),
     (why) => `Could not read ${path}: ${why}`,
   );
   const { plan, startedAt, stages = [], hypothesis = [], left } = saved;

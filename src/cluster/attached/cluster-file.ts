@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { parse } from 'yaml';
 import { z } from 'zod';
@@ -9,7 +8,7 @@ import { endpointOf, endpointPattern } from '../../etcd/endpoint.ts';
 import { requireUsableTls } from '../../etcd/require-usable-tls.ts';
 import { quoted } from '../../lib/advice.ts';
 import { DrillError, explained } from '../../lib/errors.ts';
-import { readText } from '../../lib/read-text.ts';
+import { readBytes, readText } from '../../lib/read-text.ts';
 import { describeIssue } from '../../lib/schema-issue.ts';
 import type { Place } from './identify-members.ts';
 import { hostPattern, openHostShell } from './ssh.ts';
@@ -119,7 +118,7 @@ export async function readTls({ host: holder, ...files }: Files, from = '.'): Pr
       return [
         name,
         explained(
-          () => readFileSync(local),
+          () => readBytes(local),
           (reason) => `Cannot read ${local}: ${reason}.`,
         ),
       ];

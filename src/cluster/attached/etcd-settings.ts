@@ -3,7 +3,6 @@ import { endpointOf, isWildcard } from '../../etcd/endpoint.ts';
 import { flagValue, withTakenFlags } from '../../etcd/flag-value.ts';
 import { quoted } from '../../lib/advice.ts';
 import { DrillError } from '../../lib/errors.ts';
-import { textOf } from '../../lib/read-text.ts';
 import type { Listener } from '../fault.ts';
 import { changed, changedAtMs } from './file-times.ts';
 import { parseSettings } from './parse-settings.ts';
@@ -23,13 +22,10 @@ export interface EtcdInvocation {
   readonly isGuess?: boolean;
 }
 
-/**
- * Prints a configuration file for `parseFile`, after a line with its times. Not every container has `stat`. etcd also
- * reads UTF-16, which PowerShell writes; that is printed in hexadecimal.
- */
+/** Prints a configuration file for `parseFile`, after a line with its times. Not every container has `stat`. */
 export const printFile = (path: string): string =>
   `[ ! -p ${quoted(path)} ] && { ${changed}; echo $(changed ${quoted(path)} 2>/dev/null)
-{ [ -f ${quoted(path)} ] && od -An -N2 -tx1 ${quoted(path)} | grep -qE 'ff +fe|fe +ff' && od -An -v -tx1 ${quoted(path)}; } 2>/dev/null || cat ${quoted(path)}; }`;
+cat ${quoted(path)}; }`;
 
 /** Prints the paths of the open files in a folder of /proc. The `readlink` of BusyBox takes only one link. */
 export const openFiles = (folder: string): string =>
@@ -41,8 +37,7 @@ export const dataFolderOf = (invocation: EtcdInvocation): string =>
 export function parseFile(printed: string): Pick<EtcdInvocation, 'file' | 'fileChangedAtMs'> {
   const [, times = '', text = ''] = /^([^\n]*)\n(.*)$/s.exec(printed) ?? [];
   const fileChangedAtMs = changedAtMs(times);
-  const isHex = /^ *(?:ff +fe|fe +ff)[\s\da-f]*$/.test(text);
-  const file = parseSettings(isHex ? textOf(Buffer.from(text.replaceAll(/\s/g, ''), 'hex')) : text);
+  const file = parseSettings(text);
   return { file, ...(fileChangedAtMs && { fileChangedAtMs }) };
 }
 

@@ -1,12 +1,11 @@
 import { posix, resolve } from 'node:path';
-import { buffer } from 'node:stream/consumers';
+import { text } from 'node:stream/consumers';
 import { isDeepStrictEqual } from 'node:util';
 import type Docker from 'dockerode';
 import { extract } from 'tar-stream';
 import { docker, isGone } from '../../docker/docker-errors.ts';
 import type { Engine } from '../../docker/engine.ts';
 import { DrillError, messageOf } from '../../lib/errors.ts';
-import { textOf } from '../../lib/read-text.ts';
 import {
   BrokenSettings,
   type EtcdInvocation,
@@ -93,7 +92,7 @@ async function withFile(
   const entries = extract();
   archive.once('error', (error) => entries.destroy(error)).pipe(entries);
   for await (const entry of entries) {
-    const content = textOf(await buffer(entry));
+    const content = await text(entry);
     const file = parsed(where, () => parseSettings(content));
     const isReplaced = invocation.file !== undefined && !isDeepStrictEqual(invocation.file, file);
     const fileChangedAtMs = isReplaced

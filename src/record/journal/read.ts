@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import { DrillError, explained } from '../../lib/errors.ts';
 import { parseJson } from '../../lib/parse-json.ts';
-import { readText } from '../../lib/read-text.ts';
+import { readBytes, sizeLimits } from '../../lib/read-text.ts';
 import { fileHeadBytes } from '../history/block.ts';
 import type { History } from '../history/history.ts';
 import { readHistory } from '../history/read.ts';
@@ -41,7 +41,8 @@ export function historyOf(directory: string): History {
  */
 export async function readJournal(path: string): Promise<JournalEvent[]> {
   const text = await explained(
-    async () => readText(path),
+    // Not strict: a killed run can end within a character.
+    async () => new TextDecoder().decode(readBytes(path, sizeLimits.recorded)),
     (reason) =>
       `Could not read the journal ${path}: ${reason}. Pass the folder of a run, as printed at its end.`,
   );

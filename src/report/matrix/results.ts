@@ -2,7 +2,7 @@ import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'n
 import { dirname, join, resolve } from 'node:path';
 import { explained } from '../../lib/errors.ts';
 import { parseJson } from '../../lib/parse-json.ts';
-import { readText } from '../../lib/read-text.ts';
+import { readText, sizeLimits } from '../../lib/read-text.ts';
 import { withControl } from '../../record/control.ts';
 import { readRun } from '../../record/journal/read.ts';
 import { type Plan, planFile, readPlan } from '../../record/plan.ts';
@@ -119,12 +119,17 @@ export async function readResult(folder: string): Promise<RunResult | undefined>
   const path = join(folder, 'run.json');
   if (!hasResult(folder)) return undefined;
   const journal = join(folder, 'journal.jsonl');
-  const isLost = !existsSync(path) || (existsSync(journal) && isOutdated(readText(path), journal));
+  const isLost =
+    !existsSync(path) ||
+    (existsSync(journal) && isOutdated(readText(path, sizeLimits.recorded), journal));
   const json = isLost
     ? runJsonOf(reportModel(await readRun(folder)))
     : explained(
         // 0.1 had no rehearsals.
-        () => withOldControl(runJson.parse({ backup: null, ...JSON.parse(readText(path)) })),
+        () =>
+          withOldControl(
+            runJson.parse({ backup: null, ...JSON.parse(readText(path, sizeLimits.recorded)) }),
+          ),
         (reason) => `Could not read ${path}: ${reason}`,
       );
   return { folder, cell: json.cell ?? cellOf(json), json };

@@ -440,14 +440,6 @@ test('reads a configuration file with the time at which it was put in place, or 
   expect(read('stat() { return 127; }; ')).toEqual({ file: { name: 'm1' } });
 });
 
-test.for(['little', 'big'])('reads any text from a file in UTF-16, %s-endian', (order) => {
-  using folder = temporaryFolder();
-  const bytes = Buffer.from(`\uFEFF# 上海${' '.repeat(40)}\r\ndata-dir: /größe\r\n`, 'utf16le');
-  const path = written(folder.path, order === 'big' ? bytes.swap16() : bytes);
-  const printed = execFileSync('sh', ['-c', printFile(path)], { encoding: 'utf8' });
-  expect(parseFile(printed).file).toEqual({ 'data-dir': '/größe' });
-});
-
 test.runIf(process.platform === 'linux')(
   'dates a configuration file by a link that is newer, but not by those in /proc',
   () => {

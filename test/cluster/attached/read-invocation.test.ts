@@ -111,11 +111,6 @@ test('does not call a file empty whose mount the engine does not list', async ()
   expect(await read(undefined, '', '/data').catch(unlessBroken)).toBeUndefined();
 });
 
-test('reads a file that PowerShell wrote', async () => {
-  const bytes = Buffer.from('\uFEFFname: mü\r\n', 'utf16le');
-  expect((await read(undefined, bytes, '/etc')).file).toEqual({ name: 'mü' });
-});
-
 test('reads a file whose lines end with CR', async () => {
   expect((await read('name: m1\rcors: a\r', undefined, '/etc')).file).toEqual({
     name: 'm1',

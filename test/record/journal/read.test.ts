@@ -46,8 +46,8 @@ describe('readJournal', () => {
     );
   });
 
-  test.for(['utf8', 'utf16le'] as const)('reads what an editor saved as %s', async (encoding) => {
-    writeFileSync(path, `\uFEFF${lines.slice(0, 3).join('\r\n')}\r\n\r\n`, encoding);
+  test('reads what an editor on Windows saved', async () => {
+    writeFileSync(path, `\uFEFF${lines.slice(0, 3).join('\r\n')}\r\n\r\n`);
     expect(await readJournal(path)).toEqual(run.events.slice(0, 3));
   });
 
