@@ -1,5 +1,6 @@
 import { isExternal } from '../facts/external.ts';
 import { faultsOf, maySeparate } from '../facts/faults.ts';
+import { leftDown } from '../facts/left-down.ts';
 import { agreeWithinMs, lastWriteWithinMs, wasCutShort } from '../facts/load-end.ts';
 import { upAt } from '../facts/quorum-spans.ts';
 import { brokenOffIn, wasAbandoned } from '../facts/steps.ts';
@@ -45,9 +46,7 @@ export const converges = defineCheck(
 function judge(run: RecordedRun): Findings {
   const states = statesWhenAsked(run);
   const absent = neverStarted(run);
-  const keptDown = [...states.values()].flatMap((last) =>
-    isKeptDown(run, last) ? last.member : [],
-  );
+  const keptDown = leftDown(run);
   const voters = votersAt(run, Infinity);
   const members = voters.filter((name) => !absent.includes(name) && !keptDown.includes(name));
   const whyOmitted = (name: string): string => {
@@ -142,17 +141,6 @@ function judge(run: RecordedRun): Findings {
 }
 
 type StateChange = JournalEventOf<'member.state'>;
-
-/** Whether the scenario ran to its end and left a fault active that keeps this member down. */
-function isKeptDown(run: RecordedRun, { member, state, t }: StateChange): boolean {
-  if (!['killed', 'paused', 'stopped'].includes(state)) return false;
-  if (wasCutShort(run) || brokenOffIn(run)) return false;
-  const endMs = eventsOf(run, 'load.ended').at(-1)?.t ?? Infinity;
-  return faultsOf(run).some(
-    ({ cut, isLasting, injectingMs, endsMs }) =>
-      isLasting && cut?.down?.includes(member) && injectingMs <= t && endMs <= endsMs,
-  );
-}
 
 /** A new member exits if it finds no peer. */
 function couldNotJoin(run: RecordedRun, change: StateChange): boolean {

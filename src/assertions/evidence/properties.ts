@@ -13,6 +13,7 @@ import { revisionOf, type Operation } from '../../record/history/operation.ts';
 import type { JournalEventOf } from '../../record/journal/events.ts';
 import { eventsOf, observed, type RecordedRun } from '../../record/journal/recorded-run.ts';
 import { neverStarted, votersAt } from '../../facts/cluster.ts';
+import { leftDown } from '../../facts/left-down.ts';
 import { eventLog } from './event-log.ts';
 
 /** Limits for judging one history. Beyond them a property is inconclusive. */
@@ -34,7 +35,7 @@ export function propertiesOf(
     .filter(({ state }) => state === 'starting' || state === 'exited')
     .map(({ member, t }) => ({ member, atMs: t }));
   const autoCompaction = started?.spec['autoCompaction'] !== undefined;
-  const absent = neverStarted(run);
+  const absent = [...neverStarted(run), ...leftDown(run)];
   const watchedToEnd = votersAt(run, Infinity).filter((voter) => !absent.includes(voter));
   const options = {
     restarts,

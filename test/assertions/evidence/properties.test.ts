@@ -2,7 +2,10 @@ import { expect, test } from 'vitest';
 import { historyAssertion } from '../../../src/assertions/history-checks.ts';
 import type { JournalEvent } from '../../../src/record/journal/events.ts';
 import {
+  faultEvents,
   keyValue,
+  load,
+  membersDown,
   membership,
   memberState,
   ok,
@@ -58,4 +61,19 @@ test('no watch is expected on a member of an external cluster that has never sta
     summary: expect.stringContaining('on 8e9e') as string,
   });
   expect(judge({ ...run, history: { ...run.history, began } }).status).toBe('held');
+});
+
+test.for([
+  ['stopped', 'held'],
+  ['exited', 'inconclusive'],
+] as const)('without a watch on a member that a fault has left %s: %s', ([state, status]) => {
+  const watch = stream('m1', [putEvent('k', 2)]).map((record) => ({ ...record, stream: 'm1#1' }));
+  const events = [
+    ...load({ endMs: 15_000 }),
+    ...faultEvents({ cut: membersDown(['m2']) }),
+    memberState('m2', state, 9990),
+  ];
+  const operations = [put('k', 2, { at: 1000 })];
+  const run = runOf({ members: ['m1', 'm2'], events, operations, watch });
+  expect(historyAssertion('watch.reliable').judge(run).status).toBe(status);
 });
