@@ -2,7 +2,6 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { findNextMinor } from '../backup/rehearse/next-minor.ts';
 import { hasOnlyOwnKeys, onlyOwnKeys } from '../backup/rehearse/only-own-keys.ts';
-import { refuseLocked } from '../backup/rehearse/refuse-locked.ts';
 import { rehearsalDrill, rehearsalSpec } from '../backup/rehearse/rehearsal-drill.ts';
 import { releaseOf } from '../backup/restore/release-of.ts';
 import { openSnapshot } from '../backup/snapshot/open-snapshot.ts';
@@ -75,7 +74,6 @@ async function run(flags: RehearseFlags): Promise<number> {
   const snapshot = await announce('read the file', () =>
     openSnapshot(path, { prefixDepth, skipHashCheck: flags['skip-hash-check'] }),
   );
-  refuseLocked(snapshot, flags.user);
   const manifest = await readManifest(path);
   const engine = withNetwork(await ensureEngine({ env: process.env, announce }), flags);
   const toolbox = await ensureToolbox({ engine, announce });

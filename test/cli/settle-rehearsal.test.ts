@@ -2,7 +2,6 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { readFlags } from '../../src/cli/flags.ts';
 import { commandOf, rehearseFlags, settleRehearsal } from '../../src/cli/settle-rehearsal.ts';
 import { DrillError } from '../../src/lib/errors.ts';
-import { refuseLocked } from '../../src/backup/rehearse/refuse-locked.ts';
 import { refuseNewer } from '../../src/backup/snapshot/refuse-newer.ts';
 import { summary } from '../fixtures/rehearsal.ts';
 import { temporaryFolder } from '../fixtures/snapshots.ts';
@@ -74,12 +73,5 @@ describe('rejects a file before the start if', () => {
     const to36 = { ...summary, downgradeTo: '3.6.0' };
     expect(() => refuseNewer(to36, '3.5.35')).toThrow('Choose etcd 3.6 with');
     refuseNewer({ ...enabled, downgradeTo: '3.5.0' }, '3.5.35');
-  });
-
-  test('it has authentication on and no user is given', () => {
-    const locked = { ...summary, authEnabled: true, users: 2 };
-    expect(() => refuseLocked(locked)).toThrow('has authentication on (2 users)');
-    refuseLocked(locked, 'root');
-    refuseLocked(summary);
   });
 });

@@ -1,9 +1,12 @@
 import { globSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test } from 'vitest';
 import type { Manifest } from '../../src/backup/take/manifest.ts';
 import { openSnapshot } from '../../src/backup/snapshot/open-snapshot.ts';
+import { type Access, openClient } from '../../src/etcd/client.ts';
+import { countKeys } from '../../src/etcd/read-keys.ts';
 import type { RunJson } from '../../src/report/formats/run-json.ts';
+import { docker } from '../fixtures/docker/docker.ts';
 import { drill, startDrill } from '../fixtures/drill.ts';
 import {
   changed,
@@ -15,8 +18,8 @@ import {
 import { until } from '../fixtures/until.ts';
 
 const env = { DRILL_PASSWORD: 'secret' };
-const small = ['--members', '1', '--user', 'root'];
-const words = ['--etcd', '3.7.3', ...small];
+const small = ['--etcd', '3.7.3', '--members', '1'];
+const words = [...small, '--user', 'root'];
 
 describe('drill rehearse', { timeout: 180_000 }, () => {
   test('compares a restored cluster with the file and its manifest', async () => {
@@ -51,7 +54,7 @@ describe('drill rehearse', { timeout: 180_000 }, () => {
     expect(exitCode).toBe(1);
   });
 
-  test('writes no key or value to the run folder, and keeps the cluster with `--keep`', async () => {
+  test('writes no key or value to the run folder, and keeps a cluster that requires its certificates', async () => {
     using folder = temporaryFolder();
     const planted = ['xy/k4y', 'S3cr3t'];
     const backup = changed((database) => {
@@ -60,10 +63,13 @@ describe('drill rehearse', { timeout: 180_000 }, () => {
     });
     mkdirSync(join(folder.path, 'backup'));
     const file = written(join(folder.path, 'backup'), backup);
-    const { stdout, stderr } = await drill(['rehearse', file, '--keep', ...words], {
-      env,
+    // The backup has authentication on, and no password is given.
+    const { stdout, stderr } = await drill(['rehearse', file, '--keep', ...small], {
       cwd: folder.path,
     });
+    const [, name = ''] = / down (\S+)/.exec(stdout) ?? [];
+    onTestFinished(async () => expect((await drill(['clean', name])).exitCode).toBe(0));
+    expect(stdout).toContain('191 of 191 keys match');
     const [report = ''] = globSync(join(folder.path, 'reports/*/report.html'));
     const run = dirname(report);
     // The search finds them in the backup …
@@ -74,10 +80,14 @@ describe('drill rehearse', { timeout: 180_000 }, () => {
     expect(planted.filter((text) => `${stdout}${stderr}`.includes(text))).toEqual([]);
     expect(statSync(run).mode & 0o777).toBe(0o700);
 
-    const [, endpoint = ''] = /etcdctl --endpoints (\S+)/.exec(stdout) ?? [];
-    const [, name = ''] = / down (\S+)/.exec(stdout) ?? [];
-    expect((await fetch(`http://${endpoint}/version`)).ok).toBe(true);
-    expect((await drill(['clean', name])).exitCode).toBe(0);
+    const [, address = ''] = /--endpoints https:\/\/(\S+)/.exec(stdout) ?? [];
+    const [, certificates = ''] = /docker cp (\S+) access/.exec(stdout) ?? [];
+    await docker(['cp', certificates, join(folder.path, 'access')]);
+    const read = (pem: string) => readFileSync(join(folder.path, 'access', pem));
+    const [ca, cert, key] = [read('ca.pem'), read('root.pem'), read('root-key.pem')];
+    expect(await keysAt(address, { tls: { ca, cert, key } })).toBe(191);
+    await expect(fetch(`http://${address}/version`)).rejects.toThrow('fetch failed');
+    await expect(keysAt(address, { tls: { ca } })).rejects.toThrow(/certificate/);
   });
 
   test('removes its cluster when interrupted', async () => {
@@ -106,12 +116,6 @@ describe('drill rehearse', { timeout: 180_000 }, () => {
       words,
       'was written by etcd 3.8, and etcd 3.7.3 does not start from it',
     ],
-    [
-      'a file with authentication on, without a user',
-      (whole) => whole,
-      ['--etcd', '3.7.3'],
-      'has authentication on (1 users)',
-    ],
   ])('rejects %s', async (_what, change, flags, message) => {
     using folder = temporaryFolder();
     const file = written(folder.path, change(goldenSnapshot('3.7.3')));
@@ -123,6 +127,11 @@ describe('drill rehearse', { timeout: 180_000 }, () => {
     expect(exitCode).toBe(3);
   });
 });
+
+async function keysAt(address: string, access: Access): Promise<number> {
+  await using client = openClient({ member: 'm1', address, ...access });
+  return (await countKeys(client)).keys;
+}
 
 function runIn(folder: string): RunJson {
   const [path = ''] = globSync(join(folder, 'reports/*/run.json'));

@@ -24,7 +24,7 @@ export interface RehearsalPlan extends DescribeOptions {
   readonly manifest: Manifest | undefined;
   /** Absent: etcd's default. */
   readonly quotaBytes: number | undefined;
-  /** Of a user of the backed-up cluster, if it has authentication. */
+  /** Of a user of the backed-up cluster. Absent: the certificate of `root`. */
   readonly credentials: EtcdTarget['credentials'];
   /** Endpoints of the live cluster to compare with. */
   readonly live: readonly EtcdTarget[] | undefined;
@@ -63,6 +63,8 @@ export function rehearsalSpec(
     : '--log-level=error';
   return parseClusterSpec({
     members,
+    // Without client certificates, every user of this machine could read the secrets in the backup.
+    tls: true,
     ...(quota !== undefined && { quotaBytes: quota }),
     extraFlags: [quiet],
   });

@@ -80,7 +80,7 @@ async function leaderOf({ admin }: Startable): Promise<string | undefined> {
   } catch (error) {
     if (!(error instanceof EtcdError) || !isAboutUser(error.details)) throw error;
     throw new UserRefused(
-      `The restored cluster has the users of the backup, and refused the request: ${error.details}. Set \`--user\` to a user with the role root, and give its password.`,
+      `The restored cluster has the users of the backup, and refused the request: ${error.details}. Check the user and its password, or run again without \`--user\`: drill then connects with a certificate of root.`,
     );
   }
 }

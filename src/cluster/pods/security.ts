@@ -19,7 +19,10 @@ export interface Security {
   readonly authority?: CertificateAuthority;
 }
 
-/** Creates certificates and passwords as the spec asks. They exist only in this process and in the containers. */
+/**
+ * Creates certificates and passwords as the spec asks. They exist only in this process and in the containers.
+ * `credentials` are of a user in restored data, which always has TLS.
+ */
 export async function createSecurity(
   { tls = false, auth = false }: ClusterSpec,
   credentials?: Access['credentials'],
@@ -27,7 +30,7 @@ export async function createSecurity(
   const passwords = auth ? { root: newPassword(), application: newPassword() } : undefined;
   if (!tls) {
     const accessOf = (user: string, password?: () => string): Access =>
-      password ? { credentials: { user, password } } : credentials ? { credentials } : {};
+      password ? { credentials: { user, password } } : {};
     return {
       passwords,
       root: accessOf('root', passwords?.root),
@@ -60,7 +63,7 @@ export async function createSecurity(
   await renewClients();
   return {
     passwords,
-    root: { tls: root },
+    root: { tls: root, ...(credentials && { credentials }) },
     application: { tls: application },
     async filesFor(name, hosts) {
       const member = await issue({

@@ -41,5 +41,6 @@ function connectLines(
   const password = auth && !tls ? 'ETCDCTL_PASSWORD=$(cat access/password) ' : '';
   const command = `${password}etcdctl ${flags.join(' ')}`;
   if (!tls && !auth) return [`  Connect   ${command}`];
-  return [`  Connect   docker cp drill-${run}-m1:/access access`, `            ${command}`];
+  // With `/.`, the files replace those of an earlier cluster instead of landing in a subfolder.
+  return [`  Connect   docker cp drill-${run}-m1:/access/. access`, `            ${command}`];
 }
