@@ -37,9 +37,13 @@ export const rehearseFlags = {
   }),
   ...inGroup('Output', {
     'show-values': flag.switch('Show the keys and values that differ'),
-    'prefix-depth': flag.integer({ min: 1, max: 9 }, 'Count keys by prefixes with N slashes', {
-      default: String(usualPrefixDepth),
-    }),
+    'prefix-depth': flag.integer(
+      { min: 1, max: 9 },
+      'Count keys by prefixes with up to N slashes',
+      {
+        default: String(usualPrefixDepth),
+      },
+    ),
     verbose: { ...runFlags.verbose, help: 'Show the phases, every check and all figures' },
     reporter: runFlags.reporter,
     output: { ...runFlags.output, default: 'reports' },

@@ -1,21 +1,15 @@
 import { bytes, visible } from '../../lib/format.ts';
 import type { Difference } from '../compare/compare-keyspace.ts';
 import type { StoredKeyValue } from '../snapshot/key-value.ts';
-import { prefixOf } from '../snapshot/prefixes.ts';
+import { type PrefixCounts, prefixOf } from '../snapshot/prefixes.ts';
 
-export interface DescribeOptions {
-  readonly prefixDepth: number;
-  /** Without it, the text has only the prefix of the key. */
-  readonly showValues: boolean;
-}
-
+/** Without `showValues`, the text has only the prefix under which the file counts the key. */
 export function describeDifference(
   { kind, key, inFile, served }: Difference,
-  { prefixDepth, showValues }: DescribeOptions,
+  prefixes: PrefixCounts,
+  showValues: boolean,
 ): string {
-  const name = showValues
-    ? JSON.stringify(visible(key.toString()))
-    : `A key with prefix ${JSON.stringify(visible(prefixOf(key, prefixDepth)))}`;
+  const name = showValues ? quoted(key.toString()) : withoutName(prefixOf(key, prefixes));
   switch (kind) {
     case 'lost':
       return `${name} is lost; in the file: ${describe(inFile, showValues)}`;
@@ -25,6 +19,11 @@ export function describeDifference(
       return `${name} changed; in the file: ${describe(inFile, showValues)}; served: ${describe(served, showValues)}`;
   }
 }
+
+const quoted = (text: string): string => JSON.stringify(visible(text));
+
+const withoutName = (prefix: string | undefined): string =>
+  prefix ? `A key with prefix ${quoted(prefix)}` : 'A key';
 
 const mostCharacters = 200;
 

@@ -9,7 +9,7 @@ import type { BareStage } from '../../run/bare-stage.ts';
 import { type Comparison, compareKeyspace } from '../compare/compare-keyspace.ts';
 import type { SnapshotSummary } from '../snapshot/open-snapshot.ts';
 import type { PrefixCounts } from '../snapshot/prefixes.ts';
-import { type DescribeOptions, describeDifference } from './describe-difference.ts';
+import { describeDifference } from './describe-difference.ts';
 import { found } from './found.ts';
 
 const writeWithinMs = 10_000;
@@ -21,6 +21,12 @@ const hashWithinMs = 120_000;
 const ownKey = (): string => `drill/rehearsal/${randomUUID()}`;
 /** gRPC codes that a retry does not change: credentials, permission, space, corruption. */
 const finalCodes = [3, 7, 8, 15, 16];
+
+export interface InspectOptions {
+  readonly prefixDepth: number;
+  /** Shows the keys and values that differ. */
+  readonly showValues: boolean;
+}
 
 type Restored = NonNullable<Rehearsal['restored']>;
 type Inspected = Pick<Member, 'name' | 'client' | 'admin'>;
@@ -81,7 +87,7 @@ export async function awaitHealth(
 export async function inspectRestored(
   members: readonly [Inspected, ...Inspected[]],
   snapshot: SnapshotSummary,
-  options: DescribeOptions,
+  options: InspectOptions,
   { step }: Pick<BareStage, 'step'>,
 ): Promise<Omit<Restored, 'write'> & { readonly prefixes: PrefixCounts | undefined }> {
   const [{ client, admin }] = members;
@@ -89,7 +95,7 @@ export async function inspectRestored(
     found(() => compareKeyspace(snapshot, client, options)),
   );
   return {
-    comparison: compared.kind === 'found' ? described(compared.value, options) : compared,
+    comparison: compared.kind === 'found' ? described(compared.value, snapshot, options) : compared,
     prefixes: compared.kind === 'found' ? compared.value.prefixes : undefined,
     members: await step('compare the members', () =>
       Promise.all(members.map((member) => inspect(member, snapshot.revision))),
@@ -99,9 +105,15 @@ export async function inspectRestored(
   };
 }
 
-function described(comparison: Comparison, options: DescribeOptions): Restored['comparison'] {
+function described(
+  comparison: Comparison,
+  { prefixes }: SnapshotSummary,
+  { showValues }: InspectOptions,
+): Restored['comparison'] {
   const { prefixes: _, differences, ...counts } = comparison;
-  const texts = differences.map((difference) => describeDifference(difference, options));
+  const texts = differences.map((difference) =>
+    describeDifference(difference, prefixes, showValues),
+  );
   return { kind: 'found', value: { ...counts, differences: texts } };
 }
 

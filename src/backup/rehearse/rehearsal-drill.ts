@@ -13,13 +13,12 @@ import type { PrefixCounts } from '../snapshot/prefixes.ts';
 import type { Manifest } from '../take/manifest.ts';
 import { hadOtherWrites } from '../take/other-history.ts';
 import { disagreements } from '../take/verify-backup.ts';
-import type { DescribeOptions } from './describe-difference.ts';
 import { found } from './found.ts';
-import { awaitHealth, inspectRestored, writeOnce } from './inspect-restored.ts';
+import { awaitHealth, type InspectOptions, inspectRestored, writeOnce } from './inspect-restored.ts';
 import { type NextMinor, tryNextMinor } from './next-minor.ts';
 import { restoreCluster } from './restore-cluster.ts';
 
-export interface RehearsalPlan extends DescribeOptions {
+export interface RehearsalPlan extends InspectOptions {
   readonly snapshot: SnapshotSummary;
   readonly manifest: Manifest | undefined;
   /** Absent: etcd's default. */

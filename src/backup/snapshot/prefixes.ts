@@ -1,64 +1,99 @@
-export interface PrefixCount {
-  /** Ends with the n-th `/` of the key, or its last one; may be empty. */
-  readonly prefix: string;
-  readonly keys: number;
-  readonly bytes: number;
+import { ownPrefix } from '../../record/history/whole-range.ts';
+
+interface Count {
+  keys: number;
+  bytes: number;
 }
 
+export interface PrefixCount extends Readonly<Count> {
+  /** Ends with a `/`; empty for keys without one. */
+  readonly prefix: string;
+}
+
+/** Each key counts once, under the longest of these prefixes that it has. */
 export interface PrefixCounts {
   /** Prefixes with the most keys. */
   readonly rows: readonly PrefixCount[];
-  /** Sums of all other prefixes. */
-  readonly others: { readonly keys: number; readonly bytes: number };
+  /** Sums of all other keys. */
+  readonly others: Readonly<Count>;
 }
 
+/** A rarer prefix may contain a secret, as `/sessions/TOKEN/` does. */
+const leastKeys = 50;
 const mostRows = 40;
-/** Later prefixes count as others, so that memory stays bounded. */
+/** For each number of slashes, so that memory stays bounded. */
 const mostCounted = 4096;
 
-/** Counts keys by prefix; with `only`, just for these prefixes. */
+/** Counts keys by the prefixes of up to `depth` slashes that many of them share; with `only`, by exactly these prefixes. */
 export function prefixCounter(
   depth: number,
   only?: readonly string[],
 ): { add(key: Uint8Array, sizeBytes: number): void; counts(): PrefixCounts } {
-  const counted = new Map((only ?? []).map((prefix) => [prefix, { keys: 0, bytes: 0 }]));
-  const uncounted = { keys: 0, bytes: 0 };
-  const counterOf = (prefix: string): { keys: number; bytes: number } => {
-    const counter = counted.get(prefix);
-    if (counter !== undefined) return counter;
-    if (only !== undefined || counted.size === mostCounted) return uncounted;
-    const begun = { keys: 0, bytes: 0 };
-    counted.set(prefix, begun);
-    return begun;
+  const all = { keys: 0, bytes: 0 };
+  const totals = new Map((only ?? []).map((prefix) => [prefix, { prefix, keys: 0, bytes: 0 }]));
+  const countedAt = Array.from({ length: depth }, (): number =>
+    only === undefined ? 0 : mostCounted,
+  );
+  const totalOf = (prefix: string, level: number): Count | undefined => {
+    const counted = countedAt[level] ?? mostCounted;
+    if (!totals.has(prefix) && counted < mostCounted) {
+      countedAt[level] = counted + 1;
+      totals.set(prefix, { prefix, keys: 0, bytes: 0 });
+    }
+    return totals.get(prefix);
   };
   return {
     add(key, sizeBytes) {
-      const counter = counterOf(prefixOf(key, depth));
-      counter.keys += 1;
-      counter.bytes += sizeBytes;
+      for (const count of [all, ...prefixesOf(decoder.decode(key), depth).map(totalOf)]) {
+        if (count === undefined) continue;
+        count.keys += 1;
+        count.bytes += sizeBytes;
+      }
     },
     counts() {
-      const all = [...counted].map(([prefix, counter]) => ({ prefix, ...counter }));
-      all.sort((a, b) => b.keys - a.keys || (a.prefix < b.prefix ? -1 : 1));
-      const kept = only === undefined ? all.slice(0, mostRows) : all;
-      const others = [uncounted, ...all.slice(kept.length)].reduce((sum, { keys, bytes }) => ({
-        keys: sum.keys + keys,
-        bytes: sum.bytes + bytes,
-      }));
-      return { rows: kept, others };
+      const counted = [...totals.values()];
+      return countOnce(only === undefined ? worthNaming(counted, all) : counted, all);
     },
   };
 }
 
-export function prefixOf(key: Uint8Array, depth: number): string {
-  let end = 0;
-  for (let slashes = 0; slashes < depth; slashes += 1) {
-    const next = key.indexOf(slash, end);
-    if (next < 0) break;
-    end = next + 1;
+/** The prefix under which a key is counted; undefined if it is among the others. */
+export const prefixOf = (key: Uint8Array, { rows }: PrefixCounts): string | undefined =>
+  prefixesOf(decoder.decode(key)).findLast((prefix) => rows.some((row) => row.prefix === prefix));
+
+/** Shortest first. */
+function prefixesOf(key: string, depth = Infinity): string[] {
+  const prefixes: string[] = [];
+  let slash = key.indexOf('/');
+  while (slash >= 0 && prefixes.length < depth) {
+    prefixes.push(key.slice(0, slash + 1));
+    slash = key.indexOf('/', slash + 1);
   }
-  return decoder.decode(key.subarray(0, end));
+  return prefixes.length === 0 ? [''] : prefixes;
 }
 
-const slash = '/'.charCodeAt(0);
+function worthNaming(totals: readonly PrefixCount[], all: Count): PrefixCount[] {
+  const shared = totals.filter(({ prefix, keys }) => keys >= leastKeys || prefix === ownPrefix);
+  const largest = countOnce(shared, all).rows.slice(0, mostRows);
+  return shared.filter(({ prefix }) =>
+    largest.some((row) => row.prefix === prefix && row.keys > 0),
+  );
+}
+
+/** Subtracts the total of each prefix from the next shorter one. */
+function countOnce(totals: readonly PrefixCount[], all: Count): PrefixCounts {
+  const rows = new Map(totals.map((total) => [total.prefix, { ...total }]));
+  const others = { ...all };
+  for (const { prefix, keys, bytes } of totals) {
+    const shorter = prefixesOf(prefix).slice(0, -1);
+    const parent = shorter.flatMap((each) => rows.get(each) ?? []).at(-1) ?? others;
+    parent.keys -= keys;
+    parent.bytes -= bytes;
+  }
+  return { rows: [...rows.values()].toSorted(byKeys), others };
+}
+
+const byKeys = (a: PrefixCount, b: PrefixCount): number =>
+  b.keys - a.keys || (a.prefix < b.prefix ? -1 : 1);
+
 const decoder = new TextDecoder();

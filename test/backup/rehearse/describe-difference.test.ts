@@ -14,18 +14,23 @@ const kv = (value: string): StoredKeyValue => ({
 const lost = { kind: 'lost', key, inFile: kv('hunter2') } as const;
 const changed = { kind: 'changed', key, inFile: kv('hunter2'), served: kv('other') } as const;
 const extra = { kind: 'extra', key, served: kv('other') } as const;
+const others = { keys: 0, bytes: 0 };
+const prefixes = { rows: [{ prefix: '/registry/secrets/', keys: 30, bytes: 900 }], others };
 
 test('describes a difference without the key name and value', () => {
-  const options = { prefixDepth: 3, showValues: false };
-  expect([lost, changed, extra].map((one) => describeDifference(one, options))).toEqual([
+  expect([lost, changed, extra].map((one) => describeDifference(one, prefixes, false))).toEqual([
     'A key with prefix "/registry/secrets/" is lost; in the file: revision 9, version 2, 7 B',
     'A key with prefix "/registry/secrets/" changed; in the file: revision 9, version 2, 7 B; served: revision 9, version 2, 5 B',
     'A key with prefix "/registry/secrets/" is not in the file; served: revision 9, version 2, 5 B',
   ]);
 });
 
+test('names no prefix that only a few keys share', () => {
+  expect(describeDifference(lost, { rows: [], others }, false)).toMatch(/^A key is lost; /);
+});
+
 test('`--show-values` adds the key name and value', () => {
-  expect(describeDifference(lost, { prefixDepth: 3, showValues: true })).toBe(
+  expect(describeDifference(lost, prefixes, true)).toBe(
     '"/registry/secrets/default/token␛[31m" is lost; in the file: revision 9, version 2, 7 B, "hunter2"',
   );
 });

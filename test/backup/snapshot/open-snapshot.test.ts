@@ -100,10 +100,9 @@ describe.each(snapshotVersions)('a snapshot of etcd %s', (version) => {
         rows: [
           { prefix: '/registry/leases/', keys: 100, bytes: 2784 },
           { prefix: '/registry/pods/', keys: 88, bytes: 2360 },
-          { prefix: '', keys: 2 },
-          { prefix: '/big/', keys: 1, bytes: 10_010 },
+          { prefix: '/', keys: 1, bytes: 10_010 },
         ],
-        others: { keys: 0, bytes: 0 },
+        others: { keys: 2 },
       },
     });
   });
@@ -133,8 +132,7 @@ test('counts keys at the requested prefix depth', async () => {
   const { prefixes } = await openSnapshot(path, { prefixDepth: 2 });
   expect(prefixes.rows.map(({ prefix, keys }) => [prefix, keys])).toEqual([
     ['/registry/', 188],
-    ['', 2],
-    ['/big/', 1],
+    ['/', 1],
   ]);
 });
 
