@@ -38,7 +38,7 @@ export default command({
   ],
   exitCodes: {
     0: 'The backup was taken and verified',
-    1: 'A snapshot was rejected and no member served a good one, or etcd has lost keys or leases',
+    1: 'A snapshot was rejected, members differ, or the backup has a flaw; no older backup was removed',
     3: 'The backup could not be taken, or old ones could not be removed',
   },
   run: async (flags) => {

@@ -12,13 +12,11 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { onlyOwnKeys } from '../../src/backup/rehearse/only-own-keys.ts';
 import { openSnapshot } from '../../src/backup/snapshot/open-snapshot.ts';
 import type { KeptBackup } from '../../src/backup/take/rotate.ts';
-import { comparisonLines, orphanLines, rejectedLine } from '../../src/cli/backup/backup-lines.ts';
 import { faultsOf } from '../../src/facts/faults.ts';
 import { backupToRehearse, requireNewest } from '../../src/gameday/choose-backup.ts';
 import {
   afterFault,
   current,
-  foundDifference,
   performStage,
   type Place,
   resultOf,
@@ -165,16 +163,6 @@ test('a drill has a headline and a report, whatever `drill.config.ts` says', asy
   using folder = temporaryFolder();
   const words = (await wordsOf({ drill: 'kill' }, placeIn(folder.path))).join(' ');
   expect(words).toContain('--reporter terminal --reporter html');
-});
-
-test('a backup that finds a member with other data fails its stage', () => {
-  const findsWith = (different: string[]): boolean => {
-    const lines = comparisonLines({ same: ['m2'], different, notCompared: ['m4 is down'] });
-    return foundDifference({ code: 0, output: ['saved a.db', ...lines].join('\n') });
-  };
-  expect([findsWith([]), findsWith(['m3'])]).toEqual([false, true]);
-  for (const line of [rejectedLine('m1'), ...orphanLines(1)])
-    expect(foundDifference({ code: 0, output: `saved a.db\n${line}` })).toBe(true);
 });
 
 test('a fault after which a member stays unhealthy fails its stage', async () => {

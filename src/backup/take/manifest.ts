@@ -35,6 +35,10 @@ const manifestSchema = z.strictObject({
   survivor: z.literal(true).optional(),
   /** The members that did not answer when a survivor was backed up. Their files may have newer data. */
   silentMembers: z.array(z.string()).optional(),
+  /** The members that had other data at this revision. */
+  differingMembers: z.array(z.string()).optional(),
+  /** The members that were asked first, and whose snapshot was rejected for another reason than its age. */
+  rejectedMembers: z.array(z.string()).optional(),
   /** How many keys etcd counted, but had lost from its database. */
   lostKeys: z.int().optional(),
   /** How many keys have a lease that the file lacks. */

@@ -35,6 +35,8 @@ export interface BackupRequest {
   readonly known: Acknowledged | undefined;
   /** To compare the data of its members; or why they are unknown. */
   readonly cluster?: FoundCluster | string;
+  /** For the manifest. */
+  readonly rejectedMembers?: readonly string[];
   readonly folder: string;
   readonly now: () => Date;
   /** How much longer than usual an election of this cluster may take. */
@@ -77,6 +79,7 @@ export async function takeBackup(request: BackupRequest): Promise<Backup> {
     const manifest: Manifest = {
       ...manifestOf({ ...summary, members }, status, known),
       ...(request.known === undefined && { survivor: true }),
+      ...memberLists(request, comparison),
       ...(comparison?.lostKeys && { lostKeys: comparison.lostKeys }),
       ...(summary.orphanedKeys && { orphanedKeys: summary.orphanedKeys }),
       ...(staleMembers > 0 && { staleMembers }),
@@ -110,6 +113,18 @@ export async function takeBackup(request: BackupRequest): Promise<Backup> {
     for (const path of made) await rm(path, { force: true });
     throw error;
   }
+}
+
+/** The members that a person has to look at. */
+function memberLists(
+  { rejectedMembers = [] }: BackupRequest,
+  comparison: DataComparison | undefined,
+): Partial<Manifest> {
+  const { different = [] } = comparison ?? {};
+  return {
+    ...(different.length > 0 && { differingMembers: [...different] }),
+    ...(rejectedMembers.length > 0 && { rejectedMembers: [...rejectedMembers] }),
+  };
 }
 
 /** What a member without a leader has applied. */

@@ -42,14 +42,16 @@ export async function takeFromAny(
   let code: DrillError['code'] = exitCode.couldNotRun;
   /** One that lacks a lease is kept only until another member has served a snapshot. */
   let latest: Backup | undefined;
+  const rejected = (): string[] =>
+    refused.flatMap(({ target, error }) => (isOfData(error) ? target.member : []));
   const served = (backup: Backup): ClusterBackup => ({
     ...backup,
     answering: members.map(({ target }) => target),
-    rejected: refused.flatMap(({ target, error }) => (isOfData(error) ? target.member : [])),
+    rejected: rejected(),
   });
   for (const source of sources) {
     try {
-      const backup = await takeBackup({ ...request, ...(cluster && { cluster }), source, known });
+      const backup = await takeBackup({ ...request, ...(cluster && { cluster }), source, known, rejectedMembers: rejected() });
       if (latest && latest.path !== backup.path)
         for (const path of [latest.path, manifestPath(latest.path)]) await rm(path);
       latest = backup;

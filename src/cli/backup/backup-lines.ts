@@ -1,5 +1,4 @@
 import type { Alarm } from '../../etcd/admin-answers.ts';
-import { cancelDowngrade } from '../../backup/snapshot/refuse-newer.ts';
 import type { DataComparison } from '../../backup/take/compare-data.ts';
 import type { Manifest } from '../../backup/take/manifest.ts';
 import { listed } from '../../lib/listed.ts';
@@ -18,42 +17,17 @@ export function backupLine(manifest: Manifest): string {
   );
 }
 
-/** Whether the other members have the data of the backup; nothing if there are none. */
+/** Which other members have the data of the backup; nothing if there are none. */
 export function comparisonLines(comparison: DataComparison | undefined): string[] {
-  const { same = [], different = [], notCompared = [], neverCompared = [] } = comparison ?? {};
-  const alike = same.length + 1;
-  // Without it, fewer than a majority may be left.
-  const next =
-    alike > (alike + different.length + notCompared.length) / 2
-      ? 'save its data with `etcdctl snapshot save`, and replace it'
-      : 'compare it with the other members before you replace any';
+  const { same = [], notCompared = [], neverCompared = [] } = comparison ?? {};
   return [
     ...(same.length > 0 ? [`  the same keys as ${listed(same)}`] : []),
-    ...different.map((name) => `  WARNING: the data of ${name} differs: ${next}`),
     ...notCompared.concat(neverCompared).map((each) => `  data not compared: ${each}`),
   ];
 }
 
-export const rejectedLine = (member: string): string =>
-  `  WARNING: the snapshot of ${member} was rejected. Its database may be damaged, so check it before it restarts`;
-
 export const lostLines = ({ lostKeys }: Manifest): string[] =>
   lostKeys ? [`  WARNING: it ${lacksKeys(lostKeys)}. An older backup may have them`] : [];
-
-export const orphanLines = (orphanedKeys: number | undefined): string[] =>
-  orphanedKeys
-    ? [
-        `  WARNING: it lacks the lease of ${amount(orphanedKeys, 'key')}. After a restore, such keys never expire: delete them, or back up another member`,
-      ]
-    : [];
-
-/** A downgrade is restored with the keys. */
-export const downgradeLines = (downgradeTo: string | undefined): string[] =>
-  downgradeTo?.startsWith('3.4.')
-    ? [
-        `  WARNING: a downgrade to 3.4 is enabled in this backup, so etcd 3.5 does not start from it. ${cancelDowngrade}`,
-      ]
-    : [];
 
 /** Alarms are restored with the keys. */
 export function alarmText(alarms: readonly Alarm[]): string {

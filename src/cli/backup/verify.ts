@@ -6,15 +6,8 @@ import { exitCode } from '../../lib/errors.ts';
 import { amount } from '../../lib/format.ts';
 import { print, say } from '../screen.ts';
 import { skipHashCheck } from '../restore/restore-flags.ts';
-import {
-  ageText,
-  alarmText,
-  backupLine,
-  downgradeLines,
-  lostLines,
-  orphanLines,
-  sizeText,
-} from './backup-lines.ts';
+import { ageText, alarmText, backupLine, sizeText } from './backup-lines.ts';
+import { flawsOf } from './flaws.ts';
 import { kubernetesLines } from './kubernetes-lines.ts';
 
 export default command({
@@ -28,14 +21,15 @@ export default command({
   ],
   exitCodes: {
     0: 'The backup is intact',
-    1: 'The backup does not match its manifest, or lacks keys that etcd had lost',
+    1: 'The backup does not match its manifest, or has a flaw that made `drill backup` fail',
     3: 'The file is damaged or not a snapshot',
   },
   run: async ({ file, json: asJson, 'skip-hash-check': isAccepted }) => {
     const verified = await verifyBackup(resolve(file), { skipHashCheck: isAccepted });
-    if (asJson) print(JSON.stringify(verified, null, 2));
+    const flaws = flawsOf(verified.summary, verified.manifest);
+    if (asJson) print(JSON.stringify({ ...verified, flaws }, null, 2));
     else say(...verifiedLines(verified));
-    return verified.manifest?.lostKeys ? exitCode.violated : exitCode.held;
+    return flaws.length > 0 ? exitCode.violated : exitCode.held;
   },
 });
 
@@ -59,15 +53,15 @@ export function verifiedLines({ summary, manifest }: VerifiedBackup): string[] {
     ...(summary.isRaw ? rawRisks.map((risk) => `  ${risk}`) : []),
     `  sha256 ${sha256}${summary.isRaw ? '' : ' (without the last 32 bytes)'}`,
     `  storage format: ${format}`,
-    ...downgradeLines(summary.downgradeTo),
-    ...orphanLines(summary.orphanedKeys),
     ...kubernetesLines(summary.kubernetes),
   ];
+  const flaws = flawsOf(summary, manifest).map((flaw) => `  FAILED: ${flaw}`);
   if (manifest === undefined)
     return [
       ...whole,
       `  ${amount(keys, 'key')} at revision ${revision}, ${sizeText(sizeBytes)}${alarmText(summary.alarms)}`,
       '  no manifest: its age, and the revision of the cluster at that time, are unknown',
+      ...flaws,
     ];
   const ageMs = Date.now() - Date.parse(manifest.takenAt);
   return [
@@ -75,6 +69,6 @@ export function verifiedLines({ summary, manifest }: VerifiedBackup): string[] {
     // Old manifests have no alarms, but the file does.
     `  ${backupLine({ ...manifest, alarms: [...summary.alarms] })}`,
     `  taken ${manifest.takenAt}, ${ageText(ageMs)}; matches its manifest`,
-    ...lostLines(manifest),
+    ...flaws,
   ];
 }

@@ -19,6 +19,6 @@ test.for(snapshotVersions)(
       written(folder.path, withoutLeases(goldenSnapshot(version)), 'flipped.db'),
     );
     expect(summary.orphanedKeys).toBe(summary.leasedKeys);
-    expect(verifiedLines({ summary }).join()).toContain('WARNING: it lacks the lease of');
+    expect(verifiedLines({ summary }).join()).toContain('FAILED: The backup lacks the lease of');
   },
 );

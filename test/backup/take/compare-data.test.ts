@@ -182,7 +182,6 @@ test.each([
   const backup = { authEnabled: on, users: 1, roles: 1 };
   expect(comparisonLines(await compared([7, 7, 8], [], [], { backup }))).toEqual([
     '  the same keys as m2',
-    expect.stringMatching(/m3 differs: .* replace it$/),
     `  data not compared: ${what}`,
   ]);
   expect(comparisonLines(await compared([7], [], [], { backup }))).toEqual([]);

@@ -1,4 +1,4 @@
-import { readdirSync } from 'node:fs';
+import { globSync, readdirSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { flipBit } from '../../../src/faults/disk/bit-flip.ts';
 import { drill } from '../../fixtures/drill.ts';
@@ -38,3 +38,32 @@ test('refuses a backup while the cluster has a CORRUPT alarm', async () => {
   });
   expect(readdirSync(folder.path)).toEqual(taken);
 }, 120_000);
+
+test(
+  'removes no older backup if a member has other data, without an alarm',
+  { tags: ['long'], timeout: 120_000 },
+  async () => {
+    using folder = temporaryFolder();
+    await using pods = await startPods({}, { name: 'differs' });
+    const { cluster } = pods;
+    const leader = await cluster.leader();
+    const [follower = leader] = cluster.except(leader);
+    const put = { kind: 'put', key: 'k', value } as const;
+    expect(await leader.client.perform(put, { deadlineMs: 5000 })).toMatchObject({ status: 'ok' });
+    const endpoints = [leader, ...cluster.except(leader)].map(({ clientAddress }) => clientAddress);
+    const flags = ['--endpoints', endpoints.join(','), '--to', folder.path, '--keep-last', '1'];
+    expect(await drill(['backup', ...flags])).toMatchObject({ exitCode: 0 });
+
+    await follower.stop();
+    await using _ = await cluster.inject(flipBit(follower, 'db', { text: value }));
+    await follower.start();
+    await until('its health', 30_000, async () => (await follower.health()).healthy || undefined);
+    const { exitCode, stderr } = await drill(['backup', ...flags]);
+    expect(stderr).toContain(`The data of ${follower.name} differed from the backup`);
+    expect(exitCode).toBe(1);
+    const verified = [];
+    for (const file of globSync(`${folder.path}/*.db`).toSorted())
+      verified.push((await drill(['backup', 'verify', file])).exitCode);
+    expect(verified).toEqual([0, 1]);
+  },
+);

@@ -170,7 +170,7 @@ test('does not take the majority for lagging if one member is at a higher revisi
   }
   const request = { folder: folder.path, now: () => new Date() };
   expect(await takeFromAny(clients, request, () => undefined)).toMatchObject({
-    manifest: { member: { id: '1' } },
+    manifest: { member: { id: '1' }, differingMembers: ['m3'] },
     comparison: { different: ['m3'] },
   });
 });
@@ -200,7 +200,7 @@ test.for([
   }
   const request = { folder: folder.path, now: () => new Date() };
   const backup = await takeFromAny(clients, request, () => undefined);
-  expect(backup).toMatchObject({ rejected, manifest: { member: { id } } });
+  expect(backup).toMatchObject({ rejected, manifest: { member: { id }, rejectedMembers: ['m1'] } });
   expect(readdirSync(folder.path)).toHaveLength(2);
   expect(isWhole(backup.manifest)).toBe(blobs.at(-1) === whole);
 });

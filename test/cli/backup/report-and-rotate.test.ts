@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
+import { flawsOf } from '../../../src/cli/backup/flaws.ts';
 import { reportAndRotate } from '../../../src/cli/backup/report-and-rotate.ts';
 import { verifiedLines } from '../../../src/cli/backup/verify.ts';
-import { foundDifference } from '../../../src/gameday/perform-stage.ts';
+import { exitCode } from '../../../src/lib/errors.ts';
 import { manifest, summary } from '../../fixtures/rehearsal.ts';
 
 const backup = { path: '/backups/new.db', manifest };
@@ -30,42 +31,39 @@ test('prints the removed backups afterwards, even if another one stays', async (
   expect(told[1]).toBe('removed /backups/old.db');
 });
 
-test.each([
-  [['m2', 'm5'], 'm2 and m5', 'save its data with `etcdctl snapshot save`, and replace it'],
-  // Two of four have no quorum.
-  [['m2'], 'm2', 'compare it with the other members before you replace any'],
-])('says which members have the same data, and which were not compared: %j', async (...given) => {
-  const [same, names, next] = given;
+test('says which members have the same data, and which were not compared', async () => {
   const told: string[] = [];
-  const comparison = { same, different: ['m3'], notCompared: ['m4 (no answer)'] };
+  const comparison = { same: ['m2', 'm3'], different: [], notCompared: ['m4 (no answer)'] };
   const print = (text: string) => told.push(text);
   await reportAndRotate({ ...backup, comparison }, false, () => Promise.resolve([]), print);
-  expect(told[0]?.split('\n').slice(-3)).toEqual([
-    `  the same keys as ${names}`,
-    `  WARNING: the data of m3 differs: ${next}`,
+  expect(told[0]?.split('\n').slice(-2)).toEqual([
+    '  the same keys as m2 and m3',
     '  data not compared: m4 (no answer)',
   ]);
 });
 
-test.each([
-  ['3.4.0', true],
-  ['3.5.0', false],
-])('warns of a backup with a downgrade to %s: %s', async (downgradeTo, isWarned) => {
-  const told: string[] = [];
-  const print = (text: string) => told.push(text);
-  await reportAndRotate({ ...backup, downgradeTo }, false, () => Promise.resolve([]), print);
-  const verified = verifiedLines({ summary: { ...summary, downgradeTo }, manifest });
-  for (const lines of [told, verified])
-    expect(lines.join().includes('etcd 3.5 does not start from it')).toBe(isWarned);
-});
+test.for([
+  ['The backup lacks 1 key that etcd still counted', {}, { lostKeys: 1 }],
+  ['The backup lacks the lease of 1 key', { orphanedKeys: 1 }, {}],
+  ['A downgrade to 3.4 is enabled in the backup', { downgradeTo: '3.4.0' }, {}],
+  ['The data of m3 differed from the backup', {}, { differingMembers: ['m3'] }],
+  ['The snapshot of m1 was rejected', {}, { rejectedMembers: ['m1'] }],
+] satisfies [string, object, object][])(
+  'fails and removes no older backup: %s',
+  async ([flaw, ofFile, ofManifest]) => {
+    const flawed = { ...backup, ...ofFile, manifest: { ...manifest, ...ofManifest } };
+    const rotate = () => Promise.reject(new Error('rotated'));
+    await expect(reportAndRotate(flawed, false, rotate, () => undefined)).rejects.toMatchObject({
+      code: exitCode.violated,
+      message: expect.stringContaining(`No older backup was removed.\n  ${flaw}`),
+    });
+    const verified = verifiedLines({ ...flawed, summary: { ...summary, ...ofFile } });
+    expect(verified.at(-1)).toContain(`FAILED: ${flaw}`);
+  },
+);
 
-test('removes no older backup if etcd has lost keys', async () => {
-  const lacking = { ...manifest, lostKeys: 1 };
-  const rotate = () => Promise.reject(new Error('rotated'));
-  await expect(
-    reportAndRotate({ ...backup, manifest: lacking }, false, rotate, () => undefined),
-  ).rejects.toThrow('lacks 1 key that etcd still counted');
-  expect(verifiedLines({ summary, manifest: lacking }).at(-1)).toContain('WARNING: it lacks 1 key');
+test('a downgrade to 3.5 is no flaw', () => {
+  expect(flawsOf({ downgradeTo: '3.5.0' }, manifest)).toEqual([]);
 });
 
 test.for([
@@ -89,16 +87,4 @@ test.for([3, undefined])('warns of stale members in the database: %s', async (st
     (text) => told.push(text),
   );
   expect(told.join().includes('3 members that the cluster does not list')).toBe(staleMembers === 3);
-  // A removal explains them, so they fail no game day.
-  expect(foundDifference({ code: 0, output: told.join('\n') })).toBe(false);
-});
-
-test('warns of keys whose lease is missing', async () => {
-  const told: string[] = [];
-  const print = (text: string) => told.push(text);
-  const rotate = () => Promise.reject(new Error('rotated'));
-  await expect(
-    reportAndRotate({ ...backup, orphanedKeys: 1 }, false, rotate, print),
-  ).rejects.toThrow('no older backup was removed');
-  expect(told.join()).toContain('WARNING: it lacks the lease of 1 key');
 });
