@@ -39,6 +39,7 @@ export default command({
   exitCodes: {
     0: 'The backup was taken and verified',
     1: 'A snapshot was rejected, members differ, or the backup has a flaw; no older backup was removed',
+    2: 'A survivor was backed up, but members that did not answer may have newer data',
     3: 'The backup could not be taken, or old ones could not be removed',
   },
   run: async (flags) => {

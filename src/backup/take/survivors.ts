@@ -5,6 +5,13 @@ import { explainSilence } from '../../etcd/explain-silence.ts';
 import { type Answer, askStatus, isAnswer, locate } from '../../etcd/locate-member.ts';
 import { DrillError, messageOf } from '../../lib/errors.ts';
 
+/** A member to ask for a snapshot. */
+export interface Source {
+  readonly client: EtcdClient;
+  /** Of a survivor that has told how new its data is. */
+  readonly memberId?: string;
+}
+
 /**
  * The named members of a cluster without a leader, and others that still answer. The one that has lost the least comes
  * first: users, roles and leases change only the applied index. Clients of members that were not named are added to `opened`.
@@ -13,7 +20,7 @@ export async function survivors(
   named: readonly EtcdClient[],
   opened: AsyncDisposableStack,
   onUnknown: (reason: string) => void,
-): Promise<EtcdClient[]> {
+): Promise<Source[]> {
   const asked = await Promise.all(
     named.map(async (client) => ({ client, answer: await askStatus(client.target) })),
   );
@@ -38,9 +45,7 @@ export async function survivors(
       ...(isAnswer(answer) ? answer.status : { revision: 0, appliedIndex: 0 }),
     })),
     ...others.map(({ target, status }) => ({ client: opened.use(openClient(target)), ...status })),
-  ]
-    .toSorted((a, b) => b.revision - a.revision || (b.appliedIndex ?? 0) - (a.appliedIndex ?? 0))
-    .map(({ client }) => client);
+  ].toSorted((a, b) => b.revision - a.revision || (b.appliedIndex ?? 0) - (a.appliedIndex ?? 0));
 }
 
 /** A replaced host may have started a new, empty cluster, which has a leader. */

@@ -35,6 +35,8 @@ export interface BackupRequest {
   readonly known: Acknowledged | undefined;
   /** To compare the data of its members; or why they are unknown. */
   readonly cluster?: FoundCluster | string;
+  /** For a survivor: the ids of the members that are known to have no newer data. */
+  readonly notNewer?: readonly string[];
   /** For the manifest. */
   readonly rejectedMembers?: readonly string[];
   readonly folder: string;
@@ -75,11 +77,12 @@ export async function takeBackup(request: BackupRequest): Promise<Backup> {
       : undefined;
     const file = nameOf(takenAt, summary.revision);
     const members = await membersIn(summary, source);
+    const others = members.filter(({ id }) => id !== status.memberId);
     const staleMembers = minorOf(status.version) < 6 ? 0 : summary.members.length - members.length;
     const manifest: Manifest = {
       ...manifestOf({ ...summary, members }, status, known),
       ...(request.known === undefined && { survivor: true }),
-      ...memberLists(request, comparison),
+      ...memberLists(request, others, comparison),
       ...(comparison?.lostKeys && { lostKeys: comparison.lostKeys }),
       ...(summary.orphanedKeys && { orphanedKeys: summary.orphanedKeys }),
       ...(staleMembers > 0 && { staleMembers }),
@@ -117,11 +120,16 @@ export async function takeBackup(request: BackupRequest): Promise<Backup> {
 
 /** The members that a person has to look at. */
 function memberLists(
-  { rejectedMembers = [] }: BackupRequest,
+  { known, notNewer = [], rejectedMembers = [] }: BackupRequest,
+  others: SnapshotSummary['members'],
   comparison: DataComparison | undefined,
 ): Partial<Manifest> {
   const { different = [] } = comparison ?? {};
+  const silent = known ? [] : others.filter(({ id }) => !notNewer.includes(id));
+  // A member that has never started has no name.
+  const names = silent.map(({ id, name }) => name || id);
   return {
+    ...(names.length > 0 && { silentMembers: names.toSorted() }),
     ...(different.length > 0 && { differingMembers: [...different] }),
     ...(rejectedMembers.length > 0 && { rejectedMembers: [...rejectedMembers] }),
   };

@@ -8,7 +8,7 @@ import { findMembers } from '../../etcd/find-members.ts';
 import { acknowledged, medianOf, needsRoot, readRevisions } from './acknowledged.ts';
 import { findSplit } from '../../etcd/split-cluster.ts';
 import { manifestPath } from './manifest.ts';
-import { noPassword, survivors } from './survivors.ts';
+import { noPassword, type Source, survivors } from './survivors.ts';
 import { type Backup, type BackupRequest, MemberLags, takeBackup } from './take-backup.ts';
 import { NotWritten } from './write-stream.ts';
 
@@ -35,9 +35,9 @@ export async function takeFromAny(
     members = [],
   } = isSurvivor ? {} : await wholeCluster(clients, request.signal);
   await using opened = new AsyncDisposableStack();
-  const sources = isSurvivor
+  const sources: Source[] = isSurvivor
     ? await survivors(clients, opened, onRefused)
-    : votersFirst(clients, members);
+    : votersFirst(clients, members).map((client) => ({ client }));
   const refused: Silence[] = [];
   let code: DrillError['code'] = exitCode.couldNotRun;
   /** One that lacks a lease is kept only until another member has served a snapshot. */
@@ -49,13 +49,22 @@ export async function takeFromAny(
     answering: members.map(({ target }) => target),
     rejected: rejected(),
   });
-  for (const source of sources) {
+  for (const [index, { client: source }] of sources.entries()) {
+    const later = sources.slice(index + 1);
+    const notNewer = later.flatMap(({ memberId }) => memberId ?? []);
     try {
-      const backup = await takeBackup({ ...request, ...(cluster && { cluster }), source, known, rejectedMembers: rejected() });
+      const backup = await takeBackup({
+        ...request,
+        ...(cluster && { cluster }),
+        source,
+        known,
+        notNewer,
+        rejectedMembers: rejected(),
+      });
       if (latest && latest.path !== backup.path)
         for (const path of [latest.path, manifestPath(latest.path)]) await rm(path);
       latest = backup;
-      if (!backup.orphanedKeys || source === sources.at(-1)) return served(backup);
+      if (!backup.orphanedKeys || later.length === 0) return served(backup);
       throw new DrillError('Its snapshot lacks the lease of a key.', exitCode.violated);
     } catch (error) {
       request.signal?.throwIfAborted();

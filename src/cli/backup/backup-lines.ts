@@ -6,15 +6,16 @@ import { amount } from '../../lib/format.ts';
 import { lacksKeys } from '../../report/lacks-keys.ts';
 
 export function backupLine(manifest: Manifest): string {
-  const { keys, revision, sizeBytes, member, clusterId, etcdVersion, acknowledgedRevision } =
+  const { keys, revision, sizeBytes, member, clusterId, etcdVersion, survivor, silentMembers } =
     manifest;
-  return (
-    `${amount(keys, 'key')} at revision ${revision}${manifest.survivor ? '' : ` (the cluster was at ${acknowledgedRevision})`}, ${sizeText(sizeBytes)}, ` +
-    `from ${member.name || `member ${member.id}`} of cluster ${clusterId}, etcd ${etcdVersion}${alarmText(manifest.alarms ?? [])}` +
-    (manifest.survivor
-      ? '\n  the latest acknowledged writes may be missing, because no leader confirmed the data of this member'
-      : '')
-  );
+  const lines = [
+    `${amount(keys, 'key')} at revision ${revision}${survivor ? '' : ` (the cluster was at ${manifest.acknowledgedRevision})`}, ${sizeText(sizeBytes)}, ` +
+      `from ${member.name || `member ${member.id}`} of cluster ${clusterId}, etcd ${etcdVersion}${alarmText(manifest.alarms ?? [])}`,
+    survivor &&
+      'the latest acknowledged writes may be missing, because no leader confirmed the data of this member',
+    silentMembers && `${listed(silentMembers)} did not answer, and may have newer data on disk`,
+  ];
+  return lines.filter(Boolean).join('\n  ');
 }
 
 /** Which other members have the data of the backup; nothing if there are none. */

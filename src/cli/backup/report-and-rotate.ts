@@ -2,6 +2,7 @@ import type { Backup } from '../../backup/take/take-backup.ts';
 import { restoreAgain } from '../../etcd/stale-entries.ts';
 import { DrillError, exitCode } from '../../lib/errors.ts';
 import { amount } from '../../lib/format.ts';
+import { listed } from '../../lib/listed.ts';
 import { backupLine, comparisonLines } from './backup-lines.ts';
 import { flawsOf } from './flaws.ts';
 
@@ -55,7 +56,14 @@ const staleLine = (count: number): string =>
 /** Older backups stay, because one of them may be the last good copy. */
 function requireSound(backup: Backup): void {
   const flaws = flawsOf(backup, backup.manifest);
-  if (flaws.length > 0) throw new DrillError([nothingRemoved, ...flaws].join('\n  '), exitCode.violated);
+  if (flaws.length > 0)
+    throw new DrillError([nothingRemoved, ...flaws].join('\n  '), exitCode.violated);
+  const { silentMembers, revision } = backup.manifest;
+  if (silentMembers)
+    throw new DrillError(
+      `${nothingRemoved}\n  Before you restore it, check the disks of ${listed(silentMembers)}: stop etcd there, copy \`member/snap/db\`, and run \`drill backup verify --skip-hash-check\` on the copy. If its revision is above ${revision}, restore the copy instead. If those disks are lost, restore this backup.`,
+      exitCode.inconclusive,
+    );
 }
 
 const nothingRemoved = 'The backup was saved, but it needs attention. No older backup was removed.';

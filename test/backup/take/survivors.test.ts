@@ -58,7 +58,7 @@ async function order(members: readonly Survivor[], list?: FakeAnswer, user?: Cre
     .filter((_, index) => members[index]?.isNamed)
     .map((address) => servers.use(openClient({ member: 'also named', address })));
   const found = await survivors([named, ...more], opened, (reason) => void reasons.push(reason));
-  return { found: found.map(({ target }) => target.member), reasons };
+  return { found: found.map(({ client }) => client.target.member), reasons };
 }
 
 // github.com/patroni/patroni/issues/2197

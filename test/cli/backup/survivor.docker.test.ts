@@ -1,19 +1,22 @@
-import { readdirSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { readManifest } from '../../../src/backup/take/manifest.ts';
 import { docker } from '../../fixtures/docker/docker.ts';
 import { drill } from '../../fixtures/drill.ts';
 import { temporaryFolder } from '../../fixtures/snapshots.ts';
 import { until } from '../../fixtures/until.ts';
 
+const pathIn = ({ stdout }: { stdout: string }): string => /^saved (\S+)/.exec(stdout)?.[1] ?? '';
+
 test(
-  'a member that has lost its cluster can be backed up, and its raw database read',
+  'a member that has lost its cluster can be backed up, with the names of the silent members, and its raw database read',
   {
     timeout: 90_000,
   },
   async () => {
     using folder = temporaryFolder();
-    const { stdout: started } = await drill(['up', '--members', '2']);
+    const { stdout: started } = await drill(['up', '--members', '4']);
     const [, run = ''] = /down (\S+)/.exec(started) ?? [];
     const [, endpoints = ''] = /--endpoints (\S+)/.exec(started) ?? [];
     const backUp = (...words: string[]) =>
@@ -22,19 +25,23 @@ test(
       expect((await backUp('--from-survivor')).stderr).toContain(
         'has a leader, so nothing needs to be missing',
       );
-      await docker(['kill', `drill-${run}-m2`]);
+      const older = [pathIn(await backUp()), pathIn(await backUp())];
+      await docker(['kill', `drill-${run}-m3`, `drill-${run}-m4`]);
       const saved = await until('a member without a leader', 30_000, async () => {
-        const end = await backUp('--from-survivor');
-        return end.exitCode === 0 ? end.stdout : undefined;
+        const end = await backUp('--from-survivor', '--keep-last', '1');
+        return end.stdout.startsWith('saved') ? end : undefined;
       });
-      expect(saved).toContain(
-        'the latest acknowledged writes may be missing, because no leader confirmed the data of this member',
+      expect(saved.exitCode).toBe(2);
+      expect(saved.stderr).toContain('Before you restore it, check the disks of m3 and m4');
+      expect(older.map(existsSync)).toEqual([true, true]);
+      expect(await readManifest(pathIn(saved))).toMatchObject({ silentMembers: ['m3', 'm4'] });
+      expect(saved.stdout).toContain(
+        'the latest acknowledged writes may be missing, because no leader confirmed the data of this member\n  m3 and m4 did not answer, and may have newer data on disk',
       );
       expect((await backUp()).stderr).toContain(
         'back up the one that is left with `--from-survivor`',
       );
-      const [backup = ''] = readdirSync(folder.path).filter((name) => name.endsWith('.db'));
-      expect((await drill(['backup', 'verify', join(folder.path, backup)])).exitCode).toBe(0);
+      expect((await drill(['backup', 'verify', pathIn(saved)])).exitCode).toBe(0);
 
       await docker(['kill', `drill-${run}-m1`]);
       const raw = join(folder.path, 'db');
