@@ -85,7 +85,7 @@ async function run(flags: RehearseFlags): Promise<number> {
   });
   refuseNewer(snapshot, image.version);
 
-  const nextMinor = await findNextMinor(engine, image.version);
+  const nextMinor = await findNextMinor({ engine, announce }, image.version);
   const plan = { ...settled, snapshot, manifest, nextMinor };
   const name = runName('rehearse');
   const folder = join(output, name);

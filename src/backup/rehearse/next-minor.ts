@@ -1,43 +1,25 @@
 import minorOf from 'semver/functions/minor.js';
-import rcompare from 'semver/functions/rcompare.js';
-import { type Engine, type EtcdImage, labels } from '../../docker/engine.ts';
-import { describeImage } from '../../docker/images/etcd-image.ts';
+import type { EtcdImage } from '../../docker/engine.ts';
+import type { ImageContext } from '../../docker/images/etcd-image.ts';
 import { countKeys } from '../../etcd/read-keys.ts';
-import { minorVersions } from '../../etcd/releases/minor-versions.ts';
 import { DrillError, exitCode, messageOf } from '../../lib/errors.ts';
-import type { Rehearsal } from '../../record/rehearsal.ts';
+import type { Found, Rehearsal } from '../../record/rehearsal.ts';
 import type { BareStage } from '../../run/bare-stage.ts';
 import type { SnapshotSummary } from '../snapshot/open-snapshot.ts';
 import { refuseNewer } from '../snapshot/refuse-newer.ts';
 import { found } from './found.ts';
+import { imageOfMinor } from './image-of-minor.ts';
 import { restoreCluster } from './restore-cluster.ts';
 
-/** The next minor version of etcd, with its newest image on the engine, if there is one. */
+/** The next minor version of etcd, and its image. */
 export interface NextMinor {
-  readonly minor: string;
-  readonly image?: EtcdImage;
+  readonly minor: number;
+  readonly image: Found<EtcdImage>;
 }
 
-/** Looks for an image on the engine, and downloads nothing. */
-export async function findNextMinor(engine: Engine, version: string): Promise<NextMinor> {
-  const minor = `3.${minorOf(version) + 1}`;
-  const filters = { label: [labels.version] };
-  const images = await engine.docker.listImages({ filters });
-  const described = await Promise.all(images.map(({ Id }) => describeImage(engine, Id)));
-  const [image] = described
-    .filter((one) => one.version.startsWith(`${minor}.`))
-    .toSorted((a, b) => Number(isBuild(a)) - Number(isBuild(b)) || rcompare(a.version, b.version));
-  return { minor, ...(image && { image }) };
-}
-
-/** Binaries from a folder may be modified, whatever version they print. */
-const isBuild = ({ source }: EtcdImage): boolean => source.startsWith('dir:');
-
-export function whyNoImage(minor: string): string {
-  const newest = minorVersions[minorOf(`${minor}.0`)]?.newest;
-  return newest === undefined
-    ? `No release of etcd ${minor} is known`
-    : `No image of etcd ${minor}; to get one, run a drill with \`--etcd ${newest}\``;
+export async function findNextMinor(context: ImageContext, version: string): Promise<NextMinor> {
+  const minor = minorOf(version) + 1;
+  return { minor, image: await imageOfMinor(context, minor) };
 }
 
 /** Restores the snapshot on a single member of the next minor version, and counts its keys. */
@@ -46,7 +28,7 @@ export async function tryNextMinor(
   snapshot: SnapshotSummary,
   { step, addMember, signal }: BareStage,
 ): Promise<NonNullable<Rehearsal['nextMinor']>> {
-  const version = image?.version ?? `${minor}.0`;
+  const version = image.kind === 'found' ? image.value.version : `3.${minor}.0`;
   try {
     refuseNewer(snapshot, version);
   } catch (error) {
@@ -57,9 +39,9 @@ export async function tryNextMinor(
       ? { kind: 'failed', version, reason }
       : { kind: 'not-tried', reason: messageOf(error) };
   }
-  if (image === undefined) return { kind: 'not-tried', reason: whyNoImage(minor) };
+  if (image.kind === 'unknown') return { kind: 'not-tried', reason: image.reason };
   return step(`restore with etcd ${version}`, async () => {
-    const member = await addMember(image);
+    const member = await addMember(image.value);
     try {
       await restoreCluster([member], snapshot, (_name, body) => body(), signal);
       const keys = await found(

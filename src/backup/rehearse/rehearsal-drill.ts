@@ -14,7 +14,12 @@ import type { Manifest } from '../take/manifest.ts';
 import { hadOtherWrites } from '../take/other-history.ts';
 import { disagreements } from '../take/verify-backup.ts';
 import { found } from './found.ts';
-import { awaitHealth, type InspectOptions, inspectRestored, writeOnce } from './inspect-restored.ts';
+import {
+  awaitHealth,
+  type InspectOptions,
+  inspectRestored,
+  writeOnce,
+} from './inspect-restored.ts';
 import { type NextMinor, tryNextMinor } from './next-minor.ts';
 import { restoreCluster } from './restore-cluster.ts';
 
@@ -98,7 +103,7 @@ async function rehearse(plan: RehearsalPlan, stage: BareStage): Promise<void> {
   });
 
   // The memory may not be enough for both clusters.
-  if (nextMinor.image !== undefined && !keep)
+  if (nextMinor.image.kind === 'found' && !keep)
     await step('stop the restored cluster', () => allSettled(members.map((one) => one.kill())));
   observe({ nextMinor: await tryNextMinor(nextMinor, snapshot, stage) });
   signal.throwIfAborted();

@@ -1,7 +1,15 @@
 import { expect, test } from 'vitest';
-import { whyNoImage } from '../../../src/backup/rehearse/next-minor.ts';
+import { tryNextMinor } from '../../../src/backup/rehearse/next-minor.ts';
+import type { SnapshotSummary } from '../../../src/backup/snapshot/open-snapshot.ts';
+import type { BareStage } from '../../../src/run/bare-stage.ts';
 
-test('recommends only releases that exist', () => {
-  expect(whyNoImage('3.6')).toMatch(/^No image of etcd 3\.6; .*`--etcd 3\.6\.\d+`$/);
-  expect(whyNoImage('3.99')).toBe('No release of etcd 3.99 is known');
+test.for([
+  [6, { clusterVersion: '3.5.0', version: '3.7.0' }, 'failed'],
+  [5, { clusterVersion: '3.4.0', version: '3.6.0', downgradeTo: '3.6.0' }, 'failed'],
+  [6, { clusterVersion: '3.7.0', version: '3.7.0' }, 'not-tried'],
+  [6, { clusterVersion: '3.5.0', version: '3.6.0' }, 'not-tried'],
+] as const)('without an image of 3.%s, the test of %j is %s', async ([minor, marks, kind]) => {
+  const snapshot = { path: 'a.db', ...marks } as SnapshotSummary;
+  const image = { kind: 'unknown', reason: 'No image' } as const;
+  expect(await tryNextMinor({ minor, image }, snapshot, {} as BareStage)).toMatchObject({ kind });
 });
