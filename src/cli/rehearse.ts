@@ -1,5 +1,6 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { chooseImage } from '../backup/rehearse/choose-image.ts';
 import { findNextMinor } from '../backup/rehearse/next-minor.ts';
 import { hasOnlyOwnKeys, onlyOwnKeys } from '../backup/rehearse/only-own-keys.ts';
 import { rehearsalDrill, rehearsalSpec } from '../backup/rehearse/rehearsal-drill.ts';
@@ -37,7 +38,7 @@ export default command({
   exitCodes: {
     0: 'The backup restores',
     1: 'The restored cluster differs from the backup',
-    2: 'Inconclusive, for example because the backup has no keys',
+    2: 'Inconclusive, for example because the backup has no keys, or its etcd is not available',
     3: 'The backup was rejected, or the rehearsal could not run',
   },
   run: async (flags) => {
@@ -77,12 +78,11 @@ async function run(flags: RehearseFlags): Promise<number> {
   const manifest = await readManifest(path);
   const engine = withNetwork(await ensureEngine({ env: process.env, announce }), flags);
   const toolbox = await ensureToolbox({ engine, announce });
-  const image = await resolveEtcdImage({
-    engine,
-    announce,
-    request: flags.etcd,
-    preferred: releaseOf({ summary: snapshot, ...(manifest && { manifest }) }, snapshot.members),
-  });
+  const release = releaseOf({ summary: snapshot, ...(manifest && { manifest }) }, snapshot.members);
+  const image =
+    flags.etcd === undefined
+      ? await chooseImage({ engine, announce }, release)
+      : await resolveEtcdImage({ engine, announce, request: flags.etcd });
   refuseNewer(snapshot, image.version);
 
   const nextMinor = await findNextMinor({ engine, announce }, image.version);
