@@ -100,6 +100,10 @@ export const measurement = (
   bound?: number,
 ): Measurement => ({ name, label, value, unit, ...(bound !== undefined && { bound }) });
 
+/** Marks a figure whose true value may be higher, for people and for programs. */
+export const atLeastIf = (isLowerBound: boolean, figure: Measurement): Measurement =>
+  isLowerBound ? { ...figure, label: `${figure.label}, at least`, isLowerBound } : figure;
+
 /** Of several figures with the same name the highest counts. */
 export function worst(measurements: readonly Measurement[]): Measurement[] {
   const named = Map.groupBy(measurements, ({ name }) => name);

@@ -16,7 +16,7 @@ import {
 } from '../record/journal/recorded-run.ts';
 import type { Measurement } from '../record/verdict.ts';
 import { bytes, count, duration, quantity } from '../lib/format.ts';
-import { defineCheck, durationOption, type Findings, measurement } from './assertion.ts';
+import { atLeastIf, defineCheck, durationOption, type Findings, measurement } from './assertion.ts';
 import { exitReason } from './evidence/exit-reason.ts';
 import { mostOfOthers } from './evidence/stalls.ts';
 
@@ -128,11 +128,9 @@ function judgeCall(
         `The machine is too noisy: one search found ${count(first)} requests per second, the other ${count(second)}${limit}`,
     ],
     measurements: [
-      measurement(
-        'capacity',
-        `Requests per second${isLate || isOpen || misjudged.length > 0 ? ', at least' : ''}`,
-        value,
-        'per-second',
+      atLeastIf(
+        isLate || isOpen || misjudged.length > 0,
+        measurement('capacity', 'Requests per second', value, 'per-second'),
       ),
       ...(isOpen ? [] : growth(run, paces, value)),
     ],

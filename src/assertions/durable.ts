@@ -6,7 +6,7 @@ import { epochTitle, epochsOf, type Epoch } from '../record/history/epoch.ts';
 import type { RecordedRun } from '../record/journal/recorded-run.ts';
 import type { Measurement, Violation } from '../record/verdict.ts';
 import { amount } from '../lib/format.ts';
-import { defineCheck, durationOption, type Findings, measurement } from './assertion.ts';
+import { atLeastIf, defineCheck, durationOption, type Findings, measurement } from './assertion.ts';
 import { rpoMs, tellLeftBehind, violationsOf } from './evidence/left-behind.ts';
 import { startsForObjects } from './evidence/reused-revisions.ts';
 import { surveyWrites, type Survey } from './evidence/survey-writes.ts';
@@ -166,8 +166,8 @@ function rpo(
   // With evidence missing, or writes lost in power cuts, the number would be a lower bound, which reads like a result.
   if (writes === 0 && mayBeMore) return [];
   const none = allowed === 'none' ? 0 : undefined;
-  const lost = `RPO: acknowledged writes lost${isLowerBound && writes > 0 ? ', at least' : ''}`;
-  const total = measurement('rpo.writes', lost, writes, 'count', none);
+  const lost = measurement('rpo.writes', 'RPO: acknowledged writes lost', writes, 'count', none);
+  const total = atLeastIf(isLowerBound && writes > 0, lost);
   if (surveys.length === 1) return [total];
   const label = 'RPO: age of the restored data at the last write lost';
   const bound = typeof allowed === 'object' ? allowed.within : none;

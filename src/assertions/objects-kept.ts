@@ -11,7 +11,7 @@ import { observed, type RecordedRun } from '../record/journal/recorded-run.ts';
 import type { Objects } from '../record/objects.ts';
 import type { Violation } from '../record/verdict.ts';
 import { amount } from '../lib/format.ts';
-import { defineCheck, type Findings, measurement } from './assertion.ts';
+import { atLeastIf, defineCheck, type Findings, measurement } from './assertion.ts';
 import { startsForObjects } from './evidence/reused-revisions.ts';
 
 /**
@@ -56,10 +56,13 @@ function judge(run: RecordedRun): Findings {
     },
     measurements: [
       pauses.length > 0 &&
-        measurement(
-          'kubernetes.write-gap',
-          `Longest time without a write to Kubernetes${isOpen ? ', at least' : ''}`,
-          longestMs,
+        atLeastIf(
+          isOpen,
+          measurement(
+            'kubernetes.write-gap',
+            'Longest time without a write to Kubernetes',
+            longestMs,
+          ),
         ),
     ],
     held: `${kept}: ${expected.length} checked, ${pause}`,

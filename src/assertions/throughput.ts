@@ -8,7 +8,7 @@ import { formatDuration } from '../lib/duration.ts';
 import { listed } from '../lib/listed.ts';
 import { isWrite, type Operation, type Result } from '../record/history/operation.ts';
 import { eventsOf, observed, type RecordedRun } from '../record/journal/recorded-run.ts';
-import { defineCheck, type Findings, measurement } from './assertion.ts';
+import { atLeastIf, defineCheck, type Findings, measurement } from './assertion.ts';
 import { nextStrikeMs } from './evidence/depositions.ts';
 import { moreClients } from './evidence/rare-writes.ts';
 import { mostOfOthers } from './evidence/stalls.ts';
@@ -148,11 +148,9 @@ function judge(
     counts: { writes: sum(paces.map(({ acknowledged }) => acknowledged)) },
     measurements: [
       !slow.some(limitOf) &&
-        measurement(
-          'throughput',
-          `Throughput${isSaturated(slowest) ? ', at least' : ''}`,
-          slowest.value,
-          'per-second',
+        atLeastIf(
+          isSaturated(slowest),
+          measurement('throughput', 'Throughput', slowest.value, 'per-second'),
         ),
       // Requests would have waited in drill.
       slowest.tookMs.length > 0 &&

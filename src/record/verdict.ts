@@ -11,6 +11,8 @@ export const measurement = z.object({
   bound: z.number().optional(),
   /** Of several faults, of which `value` is the slowest. */
   mean: z.number().optional(),
+  /** The true value may be higher, for example because drill could not send more requests. */
+  isLowerBound: z.literal(true).optional(),
 });
 export type Measurement = z.infer<typeof measurement>;
 

@@ -269,7 +269,7 @@ test.each([
   expect(judged(events)).toMatchObject({
     status: 'inconclusive',
     summary: 'The run ended before the limit was found',
-    measurements: [{ label: 'Requests per second, at least', value: 160 }],
+    measurements: [{ label: 'Requests per second, at least', value: 160, isLowerBound: true }],
   });
 });
 

@@ -42,7 +42,7 @@ function oneRate(choose: (slowestFirst: Measurement[]) => Measurement | undefine
     );
   return {
     of: (run: RunJson) => chosen(run)?.value,
-    isAtLeast: (run: RunJson) => chosen(run)?.label.endsWith('at least') ?? false,
+    isAtLeast: (run: RunJson) => chosen(run)?.isLowerBound ?? false,
   };
 }
 
@@ -57,7 +57,7 @@ const isLowerBound =
   (figure: string) =>
   ({ verdicts }: RunJson): boolean =>
     verdicts.some(({ measurements }) =>
-      measurements.some(({ name, label }) => name === figure && label.endsWith('at least')),
+      measurements.some((each) => each.name === figure && each.isLowerBound),
     );
 
 /** In percent. */

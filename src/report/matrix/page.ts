@@ -138,7 +138,7 @@ function lostText(runs: readonly RunResult[]): string[] {
   );
   if (all.length === 0) return [];
   const lost = Math.max(...all.map(({ value }) => value));
-  if (all.some(({ label }) => label.endsWith('at least')))
+  if (all.some(({ isLowerBound }) => isLowerBound))
     return [`at least ${amount(lost, 'write')} lost`];
   const upTo = all.length > 1 ? 'up to ' : '';
   return [lost === 0 ? 'no write lost' : `${upTo}${amount(lost, 'write')} lost`];

@@ -313,7 +313,8 @@ test.for([
     const runsOf = (etcd: string, value: number, about: string) => {
       const found = {
         name: 'capacity',
-        label: `Requests${about}`,
+        label: 'Requests',
+        ...(about !== '' && { isLowerBound: true as const }),
         value,
         unit: 'per-second',
       } as const;
@@ -354,7 +355,13 @@ test.for([
 ] as const)('the rates %j of one run are not averaged', ([rates, figures]) => {
   const verdicts = rates.map((value) =>
     verdictOf('throughput', 'held', [
-      { name: 'throughput', label: value > 5 ? 't, at least' : 't', value, unit: 'per-second' },
+      {
+        name: 'throughput',
+        label: 't',
+        value,
+        unit: 'per-second',
+        ...(value > 5 && { isLowerBound: true }),
+      },
     ]),
   );
   const kinds = figureKinds.filter(({ unit }) => unit === 'per-second');
@@ -367,10 +374,16 @@ test.for([
   ['', ['throughput', 'p99']],
   [', at least', ['throughput']],
 ] as const)('a faster throughput%s is compared by %j', ([about, names]) => {
-  const runsOf = (etcd: string, value: number, label: string) => {
+  const runsOf = (etcd: string, value: number, isLowerBound: boolean) => {
     const verdicts = [
       verdictOf('throughput', 'held', [
-        { name: 'throughput', label, value, unit: 'per-second' },
+        {
+          name: 'throughput',
+          label: 't',
+          value,
+          unit: 'per-second',
+          ...(isLowerBound && { isLowerBound }),
+        },
         { name: 'throughput.p99', label: 'p99', value: 10, unit: 'ms' },
       ]),
     ];
@@ -378,7 +391,7 @@ test.for([
       resultOf(`throughput members=3 etcd=${etcd}`, { verdicts, faults: [] }),
     );
   };
-  const runs = [...runsOf('3.7.3', 5000, 't'), ...runsOf('3.7.4', 10_000, `t${about}`)];
+  const runs = [...runsOf('3.7.3', 5000, false), ...runsOf('3.7.4', 10_000, about !== '')];
   const comparison = comparisonOf(runs, '3.7.3', '3.7.4');
   const compared = comparison.drills[0]?.figures.map(({ kind }) => kind.name);
   expect(compared?.filter((name) => name !== 'served')).toEqual(names);

@@ -66,11 +66,11 @@ test('arrow keys move between the results', async () => {
 });
 
 test.for([
-  ['Lost', 'up to 7 writes lost'],
-  ['Lost, at least', 'at least 7 writes lost'],
-] as const)('a cell shows the most writes that any of its runs lost: %s', ([label, text]) => {
+  [{}, 'up to 7 writes lost'],
+  [{ isLowerBound: true }, 'at least 7 writes lost'],
+] as const)('a cell shows the most writes that any of its runs lost: %j', ([about, text]) => {
   const restores = [0, 7, 0].map((value, seed) => {
-    const lost = { name: 'rpo.writes', label, value, unit: 'count' } as const;
+    const lost = { name: 'rpo.writes', label: 'Lost', value, unit: 'count', ...about } as const;
     const verdicts = [verdictOf('durable', 'held', [lost])];
     return resultOf('snapshot-restore members=3 etcd=3.7.3', { seed, verdicts });
   });

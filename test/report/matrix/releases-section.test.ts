@@ -51,11 +51,17 @@ test('a patched build has its own row', () => {
 });
 
 test.for([
-  ['Requests per second', { capacity: 900 }],
-  ['Requests per second, at least', {}],
-] as const)('of "%s", the history keeps %j', ([label, figures]) => {
+  [{}, { capacity: 900 }],
+  [{ isLowerBound: true }, {}],
+] as const)('of a capacity with %j, the history keeps %j', ([about, figures]) => {
   using folder = temporaryFolder();
-  const found = { name: 'capacity', label, value: 900, unit: 'per-second' } as const;
+  const found = {
+    name: 'capacity',
+    label: 'Requests',
+    value: 900,
+    unit: 'per-second',
+    ...about,
+  } as const;
   const run = resultOf('throughput members=3 etcd=3.7.3', {
     verdicts: [verdictOf('capacity', 'held', [found])],
   });

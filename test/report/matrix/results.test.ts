@@ -21,7 +21,7 @@ import { readPlans, readRuns, repeats } from '../../../src/report/matrix/results
 import { reportModel } from '../../../src/report/model.ts';
 import { drillHere } from '../../fixtures/drill.ts';
 import { rehearsal, rehearsedRun } from '../../fixtures/rehearsal.ts';
-import { resultOf } from '../../fixtures/results.ts';
+import { resultOf, verdictOf } from '../../fixtures/results.ts';
 import { runOf } from '../../fixtures/run-builder.ts';
 import { temporaryFolder } from '../../fixtures/snapshots.ts';
 
@@ -450,4 +450,16 @@ test.each([
     resultOf('smoke', { command: `drill run /${job}/smoke.mts --seed 7`, ...more });
   const interrupted = inJob('a', { outcome: 'interrupted', durationMs: 1, scenarioSha256: 'same' });
   expect(repeats(inJob('b', { scenarioSha256: content }), interrupted)).toBe(isRepeat);
+});
+
+test('a figure that an older result calls a lower bound only in its label stays one', async () => {
+  using folder = temporaryFolder();
+  const figure = { name: 'capacity', value: 900, unit: 'per-second' } as const;
+  const verdicts = ['Requests per second', 'Requests per second, at least'].map((label) =>
+    verdictOf('capacity', 'held', [{ ...figure, label }]),
+  );
+  writeFileSync(join(folder.path, 'run.json'), JSON.stringify(resultOf('a', { verdicts }).json));
+  const [run] = await readRuns([folder.path]);
+  const marks = run?.json.verdicts.map(({ measurements }) => measurements[0]?.isLowerBound);
+  expect(marks).toEqual([undefined, true]);
 });
