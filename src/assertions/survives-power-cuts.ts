@@ -1,3 +1,4 @@
+import { sum } from 'simple-statistics';
 import { z } from 'zod';
 import { type PowerCut, powerCutsOf } from '../facts/power-cuts.ts';
 import { formatDuration } from '../lib/duration.ts';
@@ -5,8 +6,8 @@ import { listed } from '../lib/listed.ts';
 import { wrote, type Operation } from '../record/history/operation.ts';
 import { eventsOf, observed, type RecordedRun } from '../record/journal/recorded-run.ts';
 import type { Violation } from '../record/verdict.ts';
-import { amount } from '../lib/format.ts';
-import { describeOperation, defineCheck, type Findings } from './assertion.ts';
+import { amount, sentenceCase } from '../lib/format.ts';
+import { describeOperation, defineCheck, type Findings, measurement } from './assertion.ts';
 import { exitReason, isAboutSystem } from './evidence/exit-reason.ts';
 
 const options = z.strictObject({ expected: z.boolean().default(false) });
@@ -48,13 +49,21 @@ function judge(run: RecordedRun, { expected }: z.output<typeof options>): Findin
               ? 'Every power cut had files that the scenario had damaged'
               : 'The power was not cut',
         };
-  const revisions = new Set(cuts.flatMap(({ lost }) => lost.map(Number)));
+  const revisions = new Set(cuts.flatMap((cut) => cut.lost.map(Number)));
   const writes = revisions.size === 0 ? [] : writesAt(run, revisions);
-  const violations = cuts.flatMap((cut) => violationsOf(cut, writes));
+  const violations = cuts.flatMap((found) =>
+    violationsOf(found, writes).map((each) => ({ ...each, powerCut: found.cut })),
+  );
+  const lost = lostIn(cuts);
   const unchecked = cuts.filter(({ unknown }) => unknown !== undefined);
   const [first] = unchecked;
   return {
     violations,
+    ...(violations.length > 1 && { consequence: consequenceOf(cuts) }),
+    measurements: [
+      lost > 0 &&
+        measurement('power-cuts.lost', 'Acknowledged writes lost in power cuts', lost, 'count', 0),
+    ],
     gaps: [
       first && `${amount(unchecked.length, 'power cut')} could not be checked: ${first.unknown}`,
       cuts.every(({ revision }) => revision === 1) &&
@@ -63,6 +72,28 @@ function judge(run: RecordedRun, { expected }: z.output<typeof options>): Findin
     counts: { cuts: cuts.length, unchecked: unchecked.length },
     held: `${amount(cuts.length, 'power cut')} checked, no acknowledged write lost`,
   };
+}
+
+const lostIn = (cuts: readonly PowerCut[]): number => sum(cuts.map(({ lost }) => lost.length));
+
+/** `59 acknowledged writes were lost in power cuts 1 and 2; the cluster did not start after power cut 3`. */
+function consequenceOf(cuts: readonly PowerCut[]): string {
+  const failed = cuts.filter((cut) => violationsOf(cut, []).length > 0);
+  const losing = failed.filter(({ lost }) => lost.length > 0);
+  const down = failed.filter(({ failure }) => failure !== undefined);
+  const differing = failed.filter((cut) => !losing.includes(cut) && !down.includes(cut));
+  const writes = amount(lostIn(losing), 'acknowledged write was', 'acknowledged writes were');
+  const parts = [
+    losing.length > 0 && `${writes} lost in ${nameOf(losing)}`,
+    down.length > 0 && `the cluster did not start after ${nameOf(down)}`,
+    differing.length > 0 && `the data differed after ${nameOf(differing)}`,
+  ];
+  return sentenceCase(parts.filter(Boolean).join('; '));
+}
+
+function nameOf(cuts: readonly PowerCut[]): string {
+  if (cuts.length > mostNamed) return amount(cuts.length, 'power cut');
+  return `power ${cuts.length === 1 ? 'cut' : 'cuts'} ${listed(cuts.map(({ cut }) => String(cut)))}`;
 }
 
 /** A port that is in use, for example, says nothing about the disks. */

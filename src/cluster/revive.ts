@@ -11,7 +11,11 @@ export interface RevivedMember {
 export type Revived<T> =
   | { readonly kind: 'started'; readonly result: T }
   /** A member exited or did not answer. */
-  | { readonly kind: 'failed'; readonly reason: string };
+  | {
+      readonly kind: 'failed';
+      readonly reason: string;
+      readonly members: readonly { readonly name: string; readonly problem?: string }[];
+    };
 
 /**
  * Starts a cluster from a clone of all disks, as after a power cut, on a separate network. Calls `use` with the voters

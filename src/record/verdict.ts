@@ -34,6 +34,8 @@ export const violation = z.object({
   operations: z.array(z.number().int()).optional(),
   /** Moments that prove it, drawn on the time axis of reports. */
   moments: z.array(violationMoment).optional(),
+  /** The power cut, counted from 1, whose copy of the cluster shows it. */
+  powerCut: z.int().optional(),
   /** The check is inconclusive if the machine was stalled for `forMs` between these times. */
   unlessStalled: z.object({ fromMs: z.number(), toMs: z.number(), forMs: z.number() }).optional(),
 });

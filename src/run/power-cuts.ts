@@ -191,7 +191,9 @@ async function check({ clone, revision, expected, revive }: PowerCut): Promise<J
   const revived = await revive(clone, (members) =>
     compare(members, revision, expected).catch((error) => ({ unknown: messageOf(error) })),
   );
-  return revived.kind === 'failed' ? { failure: revived.reason } : revived.result;
+  return revived.kind === 'failed'
+    ? { failure: revived.reason, copy: revived.members }
+    : revived.result;
 }
 
 /** The differences at `revision`, or at the newest one of a member that has not got that far. */

@@ -66,7 +66,7 @@ test.each([
     },
     'After power cut 1 the cluster did not start: m1 exited: discovery failed: wal: crc mismatch',
   ],
-  [{ lost: '2 3 4 5' }, 'After power cut 1 the write at revision 2 is lost (and 3 more)'],
+  [{ lost: '2 3 4 5' }, '4 acknowledged writes were lost in power cut 1'],
   [{ returned: 'b' }, 'After power cut 1, deleted keys are back: b'],
   [
     { hashes: 'm1 7, m2 8' },
@@ -74,6 +74,23 @@ test.each([
   ],
 ])('rejects %j', (data, summary) => {
   expect(judge(runOf({ events: [cut(data)] }))).toMatchObject({ status: 'violated', summary });
+});
+
+test.for([
+  [
+    [{ lost: '2 3' }, { failure: 'm1 exited: panic: x' }, {}, { lost: '4' }, { returned: 'b' }],
+    '3 acknowledged writes were lost in power cuts 1 and 4; the cluster did not start after power cut 2; the data differed after power cut 5',
+    [3],
+  ],
+  [
+    Array.from({ length: 4 }, () => ({ failure: 'm1 exited: panic: x' })),
+    'The cluster did not start after 4 power cuts',
+    [],
+  ],
+] as const)('sums up all cuts that failed: %j', ([cuts, summary, lost]) => {
+  const verdict = judge(runOf({ events: cuts.map(cut) }));
+  expect(verdict).toMatchObject({ status: 'violated', summary });
+  expect(verdict.measurements.map(({ value }) => value)).toEqual(lost);
 });
 
 test('cannot tell whether a cluster starts while the machine is stalled', () => {

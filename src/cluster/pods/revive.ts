@@ -191,7 +191,11 @@ async function revive<T>(
     const reason = reasons.find((why) => why?.includes(' exited: ')) ?? reasons[0];
     if (reason !== undefined) {
       log.warn({ clone, said: await session.must('tail -n 200 /tmp/m*.log') }, reason);
-      return { kind: 'failed', reason };
+      const found = members.map(({ name }, index) => {
+        const problem = silence[index];
+        return problem === undefined ? { name } : { name, problem };
+      });
+      return { kind: 'failed', reason, members: found };
     }
     return { kind: 'started', result: await use(serving) };
   } finally {

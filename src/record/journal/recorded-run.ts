@@ -104,6 +104,8 @@ const powerCut = z.object({
   startedMs: ms.optional(),
   /** Why the cluster did not start from the disks. */
   failure: z.string().optional(),
+  /** Its members then, each with why it exited or did not answer; older journals lack them. */
+  copy: z.array(z.object({ name: z.string(), problem: z.string().optional() })).optional(),
   /** Revisions of writes that are missing. */
   lost: list.default([]),
   /** Deleted keys that are back. */

@@ -30,7 +30,8 @@ export function sortedChecks(
 }
 
 const lostWrites = (verdict: Verdict | undefined): number =>
-  verdict?.measurements.find(({ name }) => name === 'rpo.writes')?.value ?? 0;
+  verdict?.measurements.find(({ name }) => name === 'rpo.writes' || name === 'power-cuts.lost')
+    ?.value ?? 0;
 
 /** `etcd's guarantees: 19 checks passed, 1 skipped`. */
 export function generalText(general: Checks['general']): string {

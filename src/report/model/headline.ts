@@ -46,16 +46,11 @@ function consequences({ run, faults, checks, activity }: HeadlineFacts): string 
   const verdicts = [...checks.open, ...checks.own, ...checks.general];
   const active = faults.filter((fault) => fault.state !== 'injecting');
   if (active[0]?.proof === 'unproved') return undefined;
-  // The result of such a run begins with it.
-  const isTold = /\d acknowledged writes? (?:was|were|is|are) (?:lost|missing)/.test(
-    checks.open[0]?.summary ?? '',
-  );
-  const lost = isTold ? undefined : loss(run, verdicts);
   const parts = [
     elections(run, active, verdicts, activity),
     ...fullService(run),
     recovery(verdicts, activity),
-    lost,
+    ...losses(run, verdicts, checks.open[0]),
   ];
   return listed(parts.filter((part) => part !== undefined)) || undefined;
 }
@@ -141,6 +136,21 @@ function recovery(
   // Planned steps beside the fault may stop them for longer.
   const longestMs = Math.max(rto, longestWriteGap ? lengthOf(longestWriteGap) : 0);
   return `writes stopped for at most ${duration(longestMs)}`;
+}
+
+/** Lost writes, apart from those of the check with which the result begins. */
+function losses(run: RecordedRun, verdicts: readonly Verdict[], first: Verdict | undefined) {
+  const inCuts = measurement(verdicts, 'power-cuts.lost');
+  const areCutsTold = first?.measurements.some(({ name }) => name === 'power-cuts.lost');
+  const isTold =
+    !areCutsTold &&
+    /\d acknowledged writes? (?:was|were|is|are) (?:lost|missing)/.test(first?.summary ?? '');
+  return [
+    isTold ? undefined : loss(run, verdicts),
+    inCuts === undefined || areCutsTold
+      ? undefined
+      : `power cuts lost ${amount(inCuts, 'acknowledged write')}`,
+  ];
 }
 
 function loss(run: RecordedRun, verdicts: readonly Verdict[]): string | undefined {

@@ -10,6 +10,7 @@ export interface KeyFigure extends Omit<Measurement, 'name'> {
 
 /** Measurements that come first, in this order. Their bounds are upper limits. */
 const first = [
+  'power-cuts.lost',
   'election.time',
   'rto.full-service',
   'rto.cluster',

@@ -8,6 +8,7 @@ import { faultsSection } from './sections/faults.ts';
 import { hero } from './sections/hero.ts';
 import { journalSection } from './sections/journal.ts';
 import { outagesSection } from './sections/outages.ts';
+import { powerCutsSection } from './sections/power-cuts.ts';
 import { proofsSection } from './sections/proofs.ts';
 import { recoveriesSection } from './sections/recoveries.ts';
 import { setupSection } from './sections/setup.ts';
@@ -23,10 +24,11 @@ export function renderReport(run: RecordedRun): string {
     drillVersion: header.versions.drill,
     styles: ['charts', 'marks', 'intervals'],
     scripts: ['browser.js'],
-    main: html`${hero(model)} ${proofsSection(model)} ${timelineSection(model)}
-    ${assertionsSection(model)} ${outagesSection(model)} ${recoveriesSection(model)}
-    ${certificatesSection(model)} ${backupSection(model)} ${faultsSection(model)}
-    ${warningsSection(model)} ${setupSection(model)} ${journalSection(model)}`,
+    main: html`${hero(model)} ${proofsSection(model)} ${powerCutsSection(model)}
+    ${timelineSection(model)} ${assertionsSection(model)} ${outagesSection(model)}
+    ${recoveriesSection(model)} ${certificatesSection(model)} ${backupSection(model)}
+    ${faultsSection(model)} ${warningsSection(model)} ${setupSection(model)}
+    ${journalSection(model)}`,
     footer: html`Created by drill ${header.versions.drill} for run ${header.run}. Recreate it from
       the run’s folder with <code>drill report</code>.`,
   });

@@ -8,6 +8,7 @@ import { intervalDiagram } from '../charts/intervals.ts';
 import { momentsDiagram } from '../charts/moments.ts';
 import { intervalDefinitions } from '../charts/precedence-arrows.ts';
 import { html, type Safe, list, row, scrolling, table } from '../html.ts';
+import { copyEvidence } from './power-cuts.ts';
 
 const mostCharacters = 600;
 
@@ -53,17 +54,21 @@ function cards(model: ReportModel, proofs: readonly Proof[], open: number): Safe
 }
 
 function card(model: ReportModel, proof: Proof): Safe {
-  const { id, violation, others, operations } = proof;
+  const { id, violation, others } = proof;
   return html`<article class="card" id="${id}">
     <h4>${cutText(violation.message, mostCharacters)}</h4>
-    ${others === 0 ? null : html`<p>${count(others)} more like this.</p>`}
-    ${
-      operations.length > 0
-        ? html`${intervalDiagram(proof, model.faults)}${operationTable(operations)}`
-        : momentsDiagram(model, violation.moments ?? [])
-    }
-    ${operations.length > 0 ? momentList(violation.moments ?? []) : null}
+    ${others === 0 ? null : html`<p>${count(others)} more like this.</p>`} ${evidence(model, proof)}
   </article>`;
+}
+
+function evidence(model: ReportModel, proof: Proof): Safe {
+  const { violation, operations } = proof;
+  const { moments = [], powerCut } = violation;
+  if (operations.length > 0)
+    return html`${intervalDiagram(proof, model.faults)}${operationTable(operations)}
+    ${momentList(moments)}`;
+  const found = model.powerCuts.find(({ cut }) => cut === powerCut);
+  return found === undefined ? momentsDiagram(model, moments) : copyEvidence(found);
 }
 
 function momentList(moments: NonNullable<Proof['violation']['moments']>): Safe | null {
