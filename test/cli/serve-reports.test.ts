@@ -7,6 +7,8 @@ import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { serveReports } from '../../src/cli/show/serve-reports.ts';
 import { openBrowser } from '../fixtures/browser.ts';
+import { drillHere } from '../fixtures/drill.ts';
+import { temporaryFolder } from '../fixtures/snapshots.ts';
 
 let folder: string;
 let browser: Browser;
@@ -23,8 +25,8 @@ afterAll(async () => {
   rmSync(folder, { recursive: true });
 });
 
-/** Sends the path as it is. */
-const get = (path: string, base = new URL(server.url).pathname.slice(0, -1)) =>
+/** Sends a path below the folder as it is. */
+const get = (path: string, base = new URL(server.url).pathname + folder.slice(1)) =>
   new Promise<{ status: number | undefined; body: string }>((resolve, reject) => {
     const { hostname, port } = new URL(server.url);
     request({ hostname, port, path: base + path }, (response) => {
@@ -62,6 +64,8 @@ test('the page of a running drill shows its state, and becomes the finished repo
   cpSync('reports/sample', live, { recursive: true });
   for (const file of ['run.json', 'report.html']) rmSync(join(live, file));
   const events = readFileSync(join(live, 'journal.jsonl'), 'utf8').split('\n');
+  // Its process runs, however long the journal is silent.
+  events[0] = JSON.stringify({ ...JSON.parse(events[0] ?? ''), pid: process.ppid });
   const until = events.findIndex((line) => line.includes('"fault.proved"'));
   writeFileSync(join(live, 'journal.jsonl'), `${events.slice(0, until + 1).join('\n')}\n`);
 
@@ -89,6 +93,26 @@ test('the page of a running drill shows its state, and becomes the finished repo
   await page.getByText('Passed').first().waitFor();
   expect(await page.title()).toBe('Passed: partition');
   await page.close();
+});
+
+test('a merged result opens its runs in other folders, and they link back', async () => {
+  using other = temporaryFolder();
+  for (const name of ['named #1', 'not named'])
+    cpSync('reports/sample', join(other.path, name), { recursive: true });
+  const output = join(folder, 'merged');
+  await drillHere(['merge', join(other.path, 'named #1'), '--output', output]);
+
+  await using page = await browser.newPage();
+  await page.goto(server.url);
+  await page.getByRole('link', { name: 'merged' }).click();
+  await page.locator('.matrix td a').click();
+  expect(await page.title()).toBe('Passed: partition');
+  await page.getByRole('navigation').getByRole('link', { name: 'merged' }).click();
+  expect(await page.title()).toBe('Passed: 1 cell: 1 passed.');
+  await page.getByRole('link', { name: '← All runs' }).click();
+  expect(page.url()).toBe(server.url);
+  const unnamed = await fetch(`${server.url}${other.path.slice(1)}/not named/report.html`);
+  expect(unnamed.status).toBe(404);
 });
 
 test('says why a run has no report', async () => {

@@ -1,8 +1,11 @@
-import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { cpSync, mkdirSync, readFileSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { listRuns } from '../../src/cli/show/runs.ts';
+import { serveReports } from '../../src/cli/show/serve-reports.ts';
+import { runOf } from '../fixtures/run-builder.ts';
 import { temporaryFolder } from '../fixtures/snapshots.ts';
 
 test('a damaged result is marked, and all others are listed', async () => {
@@ -54,7 +57,24 @@ test('an older control run that passed does not look like a pass', async () => {
 });
 
 test('the folder of a single run links to its report, not to the list', async () => {
-  expect(await listRuns('reports/sample')).toMatchObject([{ href: 'report.html' }]);
+  const [run] = await listRuns('reports/sample');
+  expect(run?.href).toMatch(/^\.\/.*\/reports\/sample\/report\.html$/);
+});
+
+test.for([
+  ['its process is gone', spawnSync('true').pid, 4, 'Died'],
+  ['it checks the history', process.ppid, 60, 'Running'],
+  ['another machine, whose clock is ahead, writes it', spawnSync('true').pid, -60, 'Running'],
+] as const)('a run without an end, if %s', async ([, pid, silentSeconds, word]) => {
+  using folder = temporaryFolder();
+  const journal = join(folder.path, 'journal.jsonl');
+  writeFileSync(journal, `${JSON.stringify({ ...runOf({}).events[0], pid })}\n`);
+  const written = new Date(Date.now() - silentSeconds * 1000);
+  utimesSync(journal, written, written);
+  expect(await listRuns(folder.path)).toMatchObject([{ look: { word } }]);
+  await using server = await serveReports(folder.path, 0);
+  const page = await fetch(`${server.url}${folder.path.slice(1)}/report.html`);
+  expect(await page.text()).toContain(`<title>${word}: `);
 });
 
 test('lists a run once, also without its journal', async () => {
@@ -90,7 +110,7 @@ test('lists a game day with its own result', async () => {
   };
   writeFileSync(join(folder.path, 'gameday.json'), JSON.stringify(day));
   expect(await listRuns(folder.path)).toMatchObject([
-    { href: 'report.html', look: { word: 'Failed' }, finding: day.reason },
+    { href: `.${folder.path}/report.html`, look: { word: 'Failed' }, finding: day.reason },
   ]);
   const killed = { ...day, state: 'running', stages: [{ title: 'Drill kill', state: 'failed' }] };
   writeFileSync(join(folder.path, 'gameday.json'), JSON.stringify(killed));

@@ -1,67 +1,53 @@
-import {
-  closeSync,
-  existsSync,
-  globSync,
-  openSync,
-  readFileSync,
-  readSync,
-  statSync,
-} from 'node:fs';
-import { basename, dirname, join } from 'node:path';
+import { existsSync, globSync, readFileSync, statSync } from 'node:fs';
+import { basename, dirname, join, resolve } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { daySchema } from '../../gameday/day.ts';
 import { lookOfSaved } from '../../gameday/page.ts';
 import { dayFile } from '../../gameday/write-report.ts';
 import { explained, messageOf } from '../../lib/errors.ts';
+import { readRun } from '../../record/journal/read.ts';
+import type { RecordedRun } from '../../record/journal/recorded-run.ts';
 import { lookOfOutcome } from '../../report/looks.ts';
 import type { ListedRun } from '../../report/live/list-page.ts';
 import { lookOf } from '../../report/matrix/matrix.ts';
 import { findingOf } from '../../report/matrix/run-status.ts';
 import { matrixJson } from '../../report/matrix/matrix-json.ts';
 import { readResult, silentMs } from '../../report/matrix/results.ts';
+import { isStillRunning } from '../../run/still-running.ts';
 
-/** Whether a drill is writing to this folder. */
-export function isRunning(folder: string): boolean {
-  const journal = join(folder, 'journal.jsonl');
-  if (existsSync(join(folder, 'run.json')) || !existsSync(journal)) return false;
-  return (
-    Date.now() - statSync(journal).mtimeMs < silentMs && !lastLine(journal).includes('"run.ended"')
-  );
-}
+/** A drill writes every second, except while it checks the history. */
+const writesWithinMs = 3000;
 
-const tailBytes = 4096;
-
-function lastLine(path: string): string {
-  const file = openSync(path, 'r');
-  try {
-    const buffer = Buffer.alloc(tailBytes);
-    const from = Math.max(0, statSync(path).size - tailBytes);
-    const length = readSync(file, buffer, 0, tailBytes, from);
-    return buffer.toString('utf8', 0, length).trimEnd().split('\n').at(-1) ?? '';
-  } finally {
-    closeSync(file);
-  }
+/**
+ * Whether a drill is recording this run, which has no end. One in a container or on another machine shows only in its
+ * journal; for one that is silent, its process is looked up.
+ */
+export async function isRecording(folder: string, run?: RecordedRun): Promise<boolean> {
+  if (existsSync(join(folder, 'run.json'))) return false;
+  const silenceMs = Date.now() - statSync(join(folder, 'journal.jsonl')).mtimeMs;
+  if (silenceMs < writesWithinMs) return true;
+  return silenceMs < silentMs && isStillRunning(run ?? (await readRun(folder)), folder);
 }
 
 /** Every run, game day and merged result in the folder and its subfolders, newest first. A damaged one is marked. */
 export async function listRuns(folder: string): Promise<ListedRun[]> {
   const kinds = [
-    ['matrix.json', 'report.html', merged],
-    [dayFile, 'report.html', gameDay],
-    ['journal.jsonl', '', single],
+    ['matrix.json', merged],
+    [dayFile, gameDay],
+    ['journal.jsonl', single],
     // CI may keep only the result of a run.
-    ['run.json', '', withoutJournal],
+    ['run.json', withoutJournal],
   ] as const;
   const all: ListedRun[] = [];
   // One at a time, because a run without a result is read in full.
-  for (const [file, page, read] of kinds)
+  for (const [file, read] of kinds)
     for (const path of globSync(`**/${file}`, { cwd: folder })) {
       await setImmediate(); // other pages are served meanwhile
       const name = dirname(path);
       const result = await read(join(folder, name)).catch((error: unknown) =>
         damaged(join(folder, path), error),
       );
-      if (result) all.push({ name, href: `${hrefOf(name)}${page}` || 'report.html', ...result });
+      if (result) all.push({ name, href: `.${pathOf(join(folder, name))}`, ...result });
     }
   return all.toSorted((a, b) => b.startedAt.localeCompare(a.startedAt));
 }
@@ -101,7 +87,7 @@ async function single(place: string): Promise<Result | undefined> {
   if (result === undefined) return undefined;
   const { json } = result;
   const { startedAt } = json;
-  if (isRunning(place))
+  if (json.outcome === 'died' && (await isRecording(place)))
     return {
       startedAt,
       look: { word: 'Running', mark: '▸', tone: 'open' },
@@ -119,6 +105,6 @@ const damaged = (file: string, error: unknown): Result => ({
 
 const writtenAt = (file: string): string => statSync(file).mtime.toISOString();
 
-/** Nothing for the folder itself. */
-const hrefOf = (name: string): string =>
-  name === '.' ? '' : `${name.split('/').map(encodeURIComponent).join('/')}/`;
+/** Below the token, a page has the absolute path of its file, so links between stored reports work as they do on disk. */
+export const pathOf = (folder: string): string =>
+  resolve(folder, 'report.html').split('/').map(encodeURIComponent).join('/');

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
-import { join, sep } from 'node:path';
+import { join, resolve } from 'node:path';
 import { fromHere } from '../../lib/from-here.ts';
 import { isToken, newToken } from '../../lib/page-token.ts';
 import { type Answer, pageAnswer, plainAnswer, servePages } from '../../lib/serve-pages.ts';
@@ -8,8 +8,12 @@ import { drillVersion } from '../../lib/version.ts';
 import { readRun } from '../../record/journal/read.ts';
 import { renderList } from '../../report/live/list-page.ts';
 import { renderRunning } from '../../report/live/running-page.ts';
+import { isIn } from '../../report/matrix/earlier-results.ts';
+import { outcomeOf } from '../../report/model/outcome.ts';
+import { withNavigation } from '../../report/page/html.ts';
 import { renderReport } from '../../report/page/render.ts';
-import { isRunning, listRuns } from './runs.ts';
+import { mergedResultsOf } from './merged-results.ts';
+import { isRecording, listRuns, pathOf } from './runs.ts';
 
 interface ReportServer extends AsyncDisposable {
   readonly url: string;
@@ -30,24 +34,33 @@ async function respond(url: string, folder: string, token: string): Promise<Answ
   const [, given = '', ...parts] = new URL(url, 'http://localhost').pathname.split('/');
   if (parts.length === 0 || !isToken(given, token))
     return plainAnswer(403, 'Open the address that `drill show` printed; it has a token.');
-  const page = await pageFor(join(folder, decodeURIComponent(`/${parts.join('/')}`)), folder);
-  return page === undefined ? plainAnswer(404, 'There is no such run.') : pageAnswer(page);
+  const path = decodeURIComponent(parts.join('/'));
+  if (path === '') return pageAnswer(await cached(`list ${folder}`, () => listOf(folder)));
+  const place = resolve('/', path.replace(/\/report\.html$/, ''));
+  // The search is slow, and a merged result links only to finished reports.
+  const merged = existsSync(join(place, 'report.html')) ? mergedResultsOf(place, folder) : [];
+  const page = isIn(folder, place) || merged.length > 0 ? await pageOf(place) : undefined;
+  if (page === undefined) return plainAnswer(404, 'There is no such run.');
+  const links = merged.map((each) => ({ href: `/${token}${pathOf(each)}`, text: fromHere(each) }));
+  return pageAnswer(withNavigation(page, [{ href: `/${token}/`, text: 'All runs' }, ...links]));
 }
 
-async function pageFor(path: string, folder: string): Promise<string | undefined> {
-  if (!`${path}${sep}`.startsWith(`${folder}${sep}`)) return undefined;
-  if (path === `${folder}${sep}`)
-    return cached(folder, async () =>
-      renderList(fromHere(folder), await listRuns(folder), drillVersion),
-    );
-  const place = path.replace(/[/\\](report\.html)?$/, '');
-  if (isRunning(place)) return cached(place, async () => renderRunning(await readRun(place)));
+const listOf = async (folder: string): Promise<string> =>
+  renderList(fromHere(folder), await listRuns(folder), drillVersion);
+
+async function pageOf(place: string): Promise<string | undefined> {
   const report = join(place, 'report.html');
   if (existsSync(report)) return readFile(report, 'utf8');
-  if (existsSync(join(place, 'journal.jsonl'))) return renderReport(await readRun(place));
+  if (existsSync(join(place, 'journal.jsonl'))) return cached(place, () => fromJournal(place));
   return existsSync(join(place, 'run.json'))
     ? 'Only the result of this run was kept, in run.json: it has no report.'
     : undefined;
+}
+
+async function fromJournal(place: string): Promise<string> {
+  const run = await readRun(place);
+  const isRunning = outcomeOf(run).kind === 'died' && (await isRecording(place, run));
+  return isRunning ? renderRunning(run) : renderReport(run);
 }
 
 /** The latest page of each folder that changes. */
@@ -55,15 +68,15 @@ const pages = new Map<string, { readonly text: Promise<string>; freshUntil: numb
 /** A page is made again after this many times what it took, because the drill needs the processor. */
 const restFactor = 10;
 
-function cached(folder: string, make: () => Promise<string>): Promise<string> {
-  const known = pages.get(folder);
+function cached(key: string, make: () => Promise<string>): Promise<string> {
+  const known = pages.get(key);
   if (known !== undefined && performance.now() < known.freshUntil) return known.text;
   const since = performance.now();
   const page = { text: make(), freshUntil: Infinity };
-  pages.set(folder, page);
+  pages.set(key, page);
   const rest = (): void => {
     page.freshUntil = performance.now() + restFactor * (performance.now() - since);
   };
-  page.text.then(rest, () => pages.delete(folder));
+  page.text.then(rest, () => pages.delete(key));
   return page.text;
 }

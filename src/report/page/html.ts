@@ -100,6 +100,17 @@ export function document(page: {
     </html> `.toString();
 }
 
+/** Adds links to the top of a finished page, which an older drill may have written. */
+export function withNavigation(
+  page: string,
+  links: readonly { readonly href: string; readonly text: string }[],
+): string {
+  const navigation = html`<nav class="eyebrow">
+    ${links.map(({ href, text }) => html`<a href="${href}">← ${text}</a>`)}
+  </nav>`;
+  return page.replace(/<main\b[^>]*>/, (main) => `${main}${navigation.toString()}`);
+}
+
 /** `live.js` and `actions.js` fill them. */
 const banners = (): Safe =>
   html`<div class="banners">
