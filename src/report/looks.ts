@@ -29,14 +29,14 @@ export function lookOfOutcome({ kind, reasons }: Pick<RunOutcome, 'kind' | 'reas
   return outcomeLook[kind];
 }
 
+export const failedAsExpected: Look = { ...outcomeLook.held, word: 'Failed as expected' };
+
 /** A control run must fail, so its result reads the other way round. */
 export const runLook = (
   outcome: RunOutcome,
   { control }: Pick<JournalEventOf<'run.started'>, 'control'>,
 ): Look =>
-  control !== undefined && outcome.kind === 'violated'
-    ? { ...outcomeLook.held, word: 'Failed as expected' }
-    : lookOfOutcome(outcome);
+  control !== undefined && outcome.kind === 'violated' ? failedAsExpected : lookOfOutcome(outcome);
 
 export const verdictLook: Record<Verdict['status'], Look> = {
   held: { word: 'passed', mark: '✓', tone: 'good' },

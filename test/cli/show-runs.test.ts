@@ -41,19 +41,22 @@ test('other work goes on while the runs are read', async () => {
   expect(await listing).toHaveLength(2);
 });
 
-test('an older control run that passed does not look like a pass', async () => {
+test.for([
+  ['held', 'Passed, but had to fail'],
+  ['violated', 'Failed as expected'],
+] as const)('a control run that is %s is listed as "%s"', async ([outcome, word]) => {
   using folder = temporaryFolder();
   const sample = JSON.parse(readFileSync('reports/sample/run.json', 'utf8'));
   cpSync('reports/sample', join(folder.path, 'control'), { recursive: true });
   const control = {
     ...sample,
     command: `${sample.command} --control`,
-    outcome: 'held',
+    outcome,
     reasons: [],
   };
   writeFileSync(join(folder.path, 'control', 'run.json'), JSON.stringify(control));
   const [run] = await listRuns(folder.path);
-  expect(run?.look.word).toBe('Passed, but had to fail');
+  expect(run?.look.word).toBe(word);
 });
 
 test('the folder of a single run links to its report, not to the list', async () => {

@@ -2,8 +2,8 @@ import { duration, visible } from '../../lib/format.ts';
 import type { ReporterContext } from '../../report/formats/reporter.ts';
 import { layoutOf, toneStyle } from '../../report/formats/terminal/layout.ts';
 import { liveScreen } from '../../report/formats/terminal/live.ts';
-import { lookOfOutcome } from '../../report/looks.ts';
-import { findingOf } from '../../report/matrix/run-status.ts';
+import { outcomeLook } from '../../report/looks.ts';
+import { findingOf, lookOfRun } from '../../report/matrix/run-status.ts';
 import type { RunResult } from '../../report/matrix/results.ts';
 
 export type Progress = ReturnType<typeof matrixProgress>;
@@ -39,8 +39,7 @@ export function matrixProgress(
         if (!again) done += 1;
         status();
         const took = duration(performance.now() - since).padStart(8);
-        const { outcome: kind = 'died', reasons = [] } = result?.json ?? {};
-        const look = lookOfOutcome({ kind, reasons });
+        const look = result === undefined ? outcomeLook.died : lookOfRun(result.json);
         const mark = layout.paint(toneStyle[look.tone], look.mark);
         const finding = result === undefined ? 'did not start' : findingOf(result);
         const more = again ? ' (repeated, because it is inconclusive)' : '';

@@ -7,10 +7,9 @@ import { dayFile } from '../../gameday/write-report.ts';
 import { explained, messageOf } from '../../lib/errors.ts';
 import { readRun } from '../../record/journal/read.ts';
 import type { RecordedRun } from '../../record/journal/recorded-run.ts';
-import { lookOfOutcome } from '../../report/looks.ts';
 import type { ListedRun } from '../../report/live/list-page.ts';
 import { lookOf } from '../../report/matrix/matrix.ts';
-import { findingOf } from '../../report/matrix/run-status.ts';
+import { findingOf, lookOfRun } from '../../report/matrix/run-status.ts';
 import { matrixJson } from '../../report/matrix/matrix-json.ts';
 import { readResult, silentMs } from '../../report/matrix/results.ts';
 import { isStillRunning } from '../../run/still-running.ts';
@@ -56,11 +55,11 @@ type Result = Omit<ListedRun, 'name' | 'href'>;
 
 async function merged(place: string): Promise<Result> {
   const file = join(place, 'matrix.json');
-  const { headline, exitCode } = explained(
+  const saved = explained(
     () => matrixJson.parse(JSON.parse(readFileSync(file, 'utf8'))),
     (reason) => `Could not read ${basename(file)}: ${reason}`,
   );
-  return { startedAt: writtenAt(file), look: lookOf({ exitCode }), finding: headline };
+  return { startedAt: writtenAt(file), look: lookOf(saved), finding: saved.headline };
 }
 
 async function gameDay(place: string): Promise<Result> {
@@ -93,8 +92,7 @@ async function single(place: string): Promise<Result | undefined> {
       look: { word: 'Running', mark: '▸', tone: 'open' },
       finding: json.summary,
     };
-  const look = lookOfOutcome({ kind: json.outcome, reasons: json.reasons });
-  return { startedAt, look, finding: findingOf(result) };
+  return { startedAt, look: lookOfRun(json), finding: findingOf(result) };
 }
 
 const damaged = (file: string, error: unknown): Result => ({

@@ -4,12 +4,12 @@ import { type TestCase, junitText } from '../formats/junit.ts';
 import { type Layout, toneStyle, hanging, wrapped } from '../formats/terminal/layout.ts';
 import { comparisonLook, differenceText, middleText, verdictText } from './comparison-text.ts';
 import type { Comparison } from './comparison.ts';
-import { type Matrix, type MatrixCell, cellLook, lookOf } from './matrix.ts';
+import { type Matrix, type MatrixCell, lookOf } from './matrix.ts';
 import type { RunResult } from './results.ts';
 
 /** An annotation per cell that did not pass, and for everything else that is wrong or open. */
 export function matrixAnnotations({ cells, problems, gaps }: Matrix): string {
-  const open = cells.filter(({ status }) => status !== 'held' && status !== 'accepted');
+  const open = cells.filter((cell) => !isFine(cell));
   const lines = open.map((cell) => {
     const level = cell.status === 'inconclusive' ? 'warning' : 'error';
     return command(level, `${cell.id}: ${wordFor(cell)}`, visible(cell.finding));
@@ -24,8 +24,7 @@ export function matrixAnnotations({ cells, problems, gaps }: Matrix): string {
 /** Markdown: the headline and a row per cell. */
 export function matrixSummary(matrix: Matrix): string {
   const rows = matrix.cells.map(
-    (cell) =>
-      `| ${cellLook[cell.status].mark} ${wordFor(cell)} | ${plain(cell.id)} | ${plain(cell.finding)} |`,
+    (cell) => `| ${cell.look.mark} ${wordFor(cell)} | ${plain(cell.id)} | ${plain(cell.finding)} |`,
   );
   return [
     `## drill: ${lookOf(matrix).word.toLowerCase()}`,
@@ -41,7 +40,10 @@ export function matrixSummary(matrix: Matrix): string {
   ].join('\n');
 }
 
-const wordFor = ({ status }: MatrixCell): string => cellLook[status].word.toLowerCase();
+const wordFor = ({ look }: MatrixCell): string => look.word.toLowerCase();
+
+const isFine = ({ status, isExpected }: MatrixCell): boolean =>
+  status === 'held' || status === 'accepted' || isExpected;
 
 /** A suite per drill with a case per cell, which took as long as all its runs; what else failed is in `result`. */
 export function matrixJunit({ cells, problems, gaps, comparison }: Matrix): string {
@@ -72,7 +74,7 @@ function caseOf(cell: MatrixCell, isCompared: boolean): TestCase {
     '@time': (durationOf(cell) / 1000).toFixed(3),
   };
   const text = [finding, ...notes].map(visible).join('\n');
-  if (status === 'held' || status === 'accepted') return { ...test, 'system-out': text };
+  if (isFine(cell)) return { ...test, 'system-out': text };
   // A comparison goes on without such a run, and names what it could not compare.
   if (status === 'inconclusive' && isCompared)
     return { ...test, skipped: { '@message': visible(finding) } };
@@ -94,8 +96,7 @@ export function matrixLines(
   const { word, tone } = lookOf(matrix);
   const head = `${paint(['bold', toneStyle[tone]], word.toUpperCase())}  `;
   const linesOf = (cell: MatrixCell): string[] => {
-    const look = cellLook[cell.status];
-    const { decisive } = cell;
+    const { look, decisive } = cell;
     const report = decisive && reportOf(decisive);
     return [
       '',
@@ -113,7 +114,10 @@ export function matrixLines(
       wrapped(visible(problem), '  ', columns),
     ),
     ...(matrix.comparison ? comparisonLines(matrix.comparison, layout) : []),
-    ...matrix.cells.filter(({ status }) => status !== 'held').flatMap(linesOf),
+    ...matrix.cells
+      .filter(({ status }) => status !== 'held')
+      .toSorted((one, other) => Number(one.isExpected) - Number(other.isExpected))
+      .flatMap(linesOf),
   ];
 }
 

@@ -9,6 +9,7 @@ export const matrixJson = z
     schema: z.literal(1),
     headline: z.string(),
     exitCode: z.int(),
+    isExpected: z.boolean().optional().describe('Only control runs failed, as they must'),
     problems: z.array(z.string()).describe('What failed the result beside the cells'),
     gaps: z.array(z.string()).optional().describe('What could not be judged beside the cells'),
     regressions: z
@@ -23,6 +24,10 @@ export const matrixJson = z
           .describe(
             '`accepted`: failed because of known bugs; `missing`: planned, but without a result',
           ),
+        isExpected: z
+          .boolean()
+          .optional()
+          .describe('Its runs are control runs, and failed as they must'),
         finding: z.string().describe('Why it did not pass, else what its first check found'),
         notes: z.array(z.string()),
         runs: z.array(

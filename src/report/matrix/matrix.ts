@@ -4,7 +4,7 @@ import { listed } from '../../lib/listed.ts';
 import type { PlannedSeeds } from '../../record/plan.ts';
 import { amount, count } from '../../lib/format.ts';
 import type { RunJson } from '../formats/run-json.ts';
-import { type Look, outcomeLook } from '../looks.ts';
+import { failedAsExpected, type Look, outcomeLook } from '../looks.ts';
 import { type AcceptedBug, explain, judgeAccepted, unusedBugs } from './accepted.ts';
 import { comparisonHeadline, leftOut, openFigures, regressionsIn } from './comparison-text.ts';
 import type { Comparison } from './comparison.ts';
@@ -23,7 +23,11 @@ export const cellLook = {
 } as const satisfies Record<string, Look>;
 
 /** How the whole result is shown: as the cell that decided the exit code. */
-export function lookOf({ exitCode: code }: Pick<Matrix, 'exitCode'>): Look {
+export function lookOf({
+  exitCode: code,
+  isExpected,
+}: Pick<Matrix, 'exitCode' | 'isExpected'>): Look {
+  if (isExpected) return failedAsExpected;
   if (code === exitCode.interrupted) return cellLook.interrupted;
   const statuses = Object.entries(codeOf) as [CellStatus, number][];
   return cellLook[statuses.find(([, each]) => each === code)?.[0] ?? 'violated'];
@@ -43,6 +47,8 @@ export interface Matrix {
   readonly notices: readonly string[];
   readonly headline: string;
   readonly exitCode: number;
+  /** Only control runs failed, as they must. */
+  readonly isExpected?: boolean | undefined;
   /** Of `drill compare`. */
   readonly comparison?: Comparison | undefined;
   /** The figures of this and earlier releases, if a history is kept. */
@@ -94,12 +100,25 @@ export function matrixOf(merged: Merged): Matrix {
     ...(merged.gaps ?? []),
     ...(comparison ? openFigures(comparison, runs) : []),
   ];
+  // Control runs that failed, as they must, count only if nothing else went wrong.
+  const code = gravestCode([
+    ...(merged.isInterrupted ? [exitCode.interrupted] : []),
+    ...(cells.length + days.length === 0 ? [exitCode.couldNotRun] : []),
+    // A comparison only has fewer figures if a run is inconclusive.
+    ...cells
+      .filter((cell) => !cell.isExpected)
+      .map(({ status }) => (comparison && status === 'inconclusive' ? 0 : codeOf[status])),
+    ...days.flatMap((day) => day.exitCode ?? []),
+    ...failures.map(() => exitCode.violated),
+    ...gaps.map(() => exitCode.inconclusive),
+  ]);
+  const isExpected = code === exitCode.held && cells.some((cell) => cell.isExpected);
   return {
     cells,
     problems: failures,
     gaps,
     notices: [
-      ...new Set(runs.flatMap(({ json }) => json.notices)),
+      ...new Set(runs.flatMap(({ json }) => (isControl(json) ? [] : json.notices))),
       ...cells.flatMap(mixedVersions),
       ...(comparison ? leftOut(comparison, cells) : []),
       ...(merged.notices ?? []),
@@ -120,19 +139,8 @@ export function matrixOf(merged: Merged): Matrix {
         ? ['The list of accepted bugs is out of date.']
         : []),
     ].join(' '),
-    // Control runs that failed, as they must, count only if nothing else went wrong.
-    exitCode:
-      gravestCode([
-        ...(merged.isInterrupted ? [exitCode.interrupted] : []),
-        ...(cells.length + days.length === 0 ? [exitCode.couldNotRun] : []),
-        // A comparison only has fewer figures if a run is inconclusive.
-        ...cells
-          .filter((cell) => !failedAsControl(cell))
-          .map(({ status }) => (comparison && status === 'inconclusive' ? 0 : codeOf[status])),
-        ...days.flatMap((day) => day.exitCode ?? []),
-        ...failures.map(() => exitCode.violated),
-        ...gaps.map(() => exitCode.inconclusive),
-      ]) || (cells.some(failedAsControl) ? exitCode.violated : exitCode.held),
+    exitCode: isExpected ? exitCode.violated : code,
+    ...(isExpected && { isExpected }),
   };
 }
 
@@ -148,6 +156,9 @@ function mixedVersions({ id, runs }: MatrixCell): string[] {
 
 const failedAsControl = ({ status, decisive }: Settled): boolean =>
   status === 'violated' && decisive !== undefined && isControl(decisive.json);
+
+const lookOfSettled = (settled: Settled): Look =>
+  failedAsControl(settled) ? failedAsExpected : cellLook[settled.status];
 
 /** 3.10 comes after 3.9. */
 const byNumber = new Intl.Collator('en', { numeric: true });
@@ -198,6 +209,9 @@ function cellOf(
     /** Oldest first, with those that were repeated. */
     runs,
     status,
+    /** Its runs are control runs, and failed as they must. */
+    isExpected: failedAsControl({ status, decisive }),
+    look: lookOfSettled({ status, decisive }),
     /** The run that decided the status; undefined if none did. */
     decisive,
     /** Why it did not pass, else what its first check found. */
@@ -207,14 +221,16 @@ function cellOf(
         : findingOf(decisive, bugs) + which,
     /** What a reader must know about the runs, e.g. that one was repeated. */
     notes: [
+      // That it must fail is true of no other cell.
+      ...new Set(runs.flatMap(({ json }) => (isControl(json) ? json.notices : []))),
       ...new Set([decisive ?? [], accepted].flat().flatMap(({ json }) => excusesOf(json, bugs))),
       ...(isStray
         ? [
             `No plan lists this run. If it is out of date, remove its folder, ${basename(decisive.folder)}.`,
           ]
         : []),
-      ...[...Map.groupBy(repeated, ({ json }) => statusOf(json, bugs))].map(
-        ([theirs, { length }]) => `${length} more: ${cellLook[theirs].word.toLowerCase()}`,
+      ...[...Map.groupBy(repeated, (run) => lookOfSettled(settledAs(run, bugs)))].map(
+        ([{ word }, { length }]) => `${length} more: ${word.toLowerCase()}`,
       ),
     ],
   };
@@ -250,7 +266,7 @@ const severity = (settled: Settled): number =>
 /** Without a verdict, a run counts until it was repeated; a failure always counts. */
 function settle(runs: readonly RunResult[], bugs: readonly AcceptedBug[]): Settled {
   const [gravest] = runs
-    .map((run) => ({ status: statusOf(run.json, bugs), decisive: run }))
+    .map((run) => settledAs(run, bugs))
     .filter(
       ({ status, decisive }) =>
         alwaysCounted.includes(status) || !runs.some((later) => repeats(later, decisive)),
@@ -260,6 +276,11 @@ function settle(runs: readonly RunResult[], bugs: readonly AcceptedBug[]): Settl
   return gravest ?? { status: 'missing', decisive: undefined };
 }
 
+const settledAs = (run: RunResult, bugs: readonly AcceptedBug[]) => ({
+  status: statusOf(run.json, bugs),
+  decisive: run,
+});
+
 /** Whether the runs of one cell and seed leave nothing for `--resume` to repeat. */
 export const isSettled = (runs: readonly RunResult[], bugs: readonly AcceptedBug[]): boolean =>
   codeOf[settle(runs, bugs).status] !== exitCode.couldNotRun;
@@ -268,12 +289,11 @@ const alwaysCounted: readonly CellStatus[] = ['unhealed', 'violated', 'accepted'
 
 /** `12 cells: 2 failed, 1 missing and 9 passed.` */
 function headlineOf(cells: readonly MatrixCell[]): string {
-  const byStatus = Map.groupBy(cells, ({ status }) => status);
-  const parts = (Object.keys(cellLook) as CellStatus[])
-    .toSorted((one, other) => Number(one === 'held') - Number(other === 'held'))
-    .flatMap((status) => {
-      const found = byStatus.get(status)?.length ?? 0;
-      return found === 0 ? [] : [`${count(found)} ${cellLook[status].word.toLowerCase()}`];
-    });
+  const byLook = Map.groupBy(cells, ({ look }) => look);
+  const { held, ...others } = cellLook;
+  const parts = [...Object.values(others), failedAsExpected, held].flatMap((look) => {
+    const found = byLook.get(look)?.length ?? 0;
+    return found === 0 ? [] : [`${count(found)} ${look.word.toLowerCase()}`];
+  });
   return `${amount(cells.length, 'cell')}: ${listed(parts)}.`;
 }

@@ -1,13 +1,13 @@
 import { listed } from '../../lib/listed.ts';
 import { amount, cutText, duration, instant } from '../../lib/format.ts';
-import { outcomeLook } from '../looks.ts';
 import { sortedChecks } from '../model/checks.ts';
 import { document, html, type Safe, list, row, scrolling, table } from '../page/html.ts';
 import { assertionsSection } from '../page/sections/assertions.ts';
 import { seriesOf } from './comparison.ts';
 import { comparisonSection, releasesSection } from './figure-sections.ts';
-import { type Matrix, type MatrixCell, cellLook, lookOf } from './matrix.ts';
+import { type Matrix, type MatrixCell, lookOf } from './matrix.ts';
 import type { RunResult } from './results.ts';
+import { lookOfRun } from './run-status.ts';
 
 const mostCharacters = 90;
 
@@ -17,7 +17,7 @@ type Link = (run: RunResult) => string | undefined;
 /** The merged result as one HTML file: the matrix, what changed, then what did not pass and why. */
 export function renderMatrix(matrix: Matrix, drillVersion: string, link: Link): string {
   const { cells } = matrix;
-  const open = cells.filter(({ status }) => status !== 'held');
+  const open = cells.filter(({ status, isExpected }) => status !== 'held' && !isExpected);
   return document({
     title: `${lookOf(matrix).word}: ${matrix.headline}`,
     drillVersion,
@@ -112,7 +112,7 @@ const versionText = (etcd: string): string =>
   etcd === 'own' ? 'versions of the drill' : `etcd ${etcd}`;
 
 function result(cell: MatrixCell, link: Link): Safe {
-  const { word, mark, tone } = cellLook[cell.status];
+  const { word, mark, tone } = cell.look;
   const pill = html`<span class="verdict ${tone}"
     ><span aria-hidden="true">${mark}</span> ${word}</span
   >`;
@@ -154,7 +154,7 @@ function changes(cells: readonly MatrixCell[]): Safe | null {
 }
 
 function failure(cell: MatrixCell, link: Link): Safe {
-  const { word, mark, tone } = cellLook[cell.status];
+  const { word, mark, tone } = cell.look;
   const { decisive } = cell;
   const verdicts = decisive?.json.verdicts.filter(
     ({ status }) => status === 'violated' || status === 'inconclusive',
@@ -184,8 +184,8 @@ function reportLink(run: RunResult, link: Link): Safe {
 function allRuns(cells: readonly MatrixCell[], link: Link): Safe {
   const rows = cells.flatMap((cell) =>
     cell.runs.map((run) => {
-      const { outcome, seed, durationMs } = run.json;
-      return row([reportLink(run, link), outcomeLook[outcome].word, duration(durationMs), seed]);
+      const { seed, durationMs } = run.json;
+      return row([reportLink(run, link), lookOfRun(run.json).word, duration(durationMs), seed]);
     }),
   );
   return html`<section>
@@ -203,7 +203,7 @@ function changesIn(cells: readonly MatrixCell[]): string[] {
     own.slice(1).flatMap((cell, index) => {
       const before = own[index];
       if (before === undefined || before.status === cell.status) return [];
-      const [was, is] = [before, cell].map(({ status }) => cellLook[status].word.toLowerCase());
+      const [was, is] = [before, cell].map(({ look }) => look.word.toLowerCase());
       return [`${name}: ${was} with etcd ${before.etcd}, ${is} with ${cell.etcd}`];
     }),
   );

@@ -1,4 +1,5 @@
 import type { RunJson } from '../formats/run-json.ts';
+import { failedAsExpected, type Look, lookOfOutcome } from '../looks.ts';
 import { failuresOf } from '../model/checks.ts';
 import { type AcceptedBug, explain } from './accepted.ts';
 import { isControl, type RunResult } from './results.ts';
@@ -22,6 +23,12 @@ export function endedWell(run: RunJson, bugs: readonly AcceptedBug[]): boolean {
   const status = statusOf(run, bugs);
   return isControl(run) ? status === 'violated' : status === 'held' || status === 'accepted';
 }
+
+/** The word that the report of this run has. */
+export const lookOfRun = (run: RunJson): Look =>
+  isControl(run) && run.outcome === 'violated'
+    ? failedAsExpected
+    : lookOfOutcome({ kind: run.outcome, reasons: run.reasons });
 
 /** Why a run did not pass, else what its first check found. */
 export function findingOf({ json }: RunResult, bugs: readonly AcceptedBug[] = []): string {

@@ -3,8 +3,9 @@ import { explainedBy } from '../../../src/assertions/evidence/explained-by.ts';
 import { conclude } from '../../../src/assertions/assertion.ts';
 import { type AcceptedBug, unusedBugs } from '../../../src/report/matrix/accepted.ts';
 import { comparisonOf } from '../../../src/report/matrix/comparison.ts';
-import { matrixJunit } from '../../../src/report/matrix/formats.ts';
+import { matrixAnnotations, matrixJunit } from '../../../src/report/matrix/formats.ts';
 import { lookOf, matrixOf } from '../../../src/report/matrix/matrix.ts';
+import { renderMatrix } from '../../../src/report/matrix/page.ts';
 import { endedWell, findingOf, statusOf } from '../../../src/report/matrix/run-status.ts';
 import type { RunResult } from '../../../src/report/matrix/results.ts';
 import { resultOf, verdictOf } from '../../fixtures/results.ts';
@@ -195,6 +196,33 @@ test('control runs fail as they must, unless one of them passes or does not end'
   expect(codeOf(resultOf(a, { ...failed, seed: 1 }), resultOf(a, { ...passed, seed: 2 }))).toBe(2);
   expect(codeOf(resultOf(a, failed), resultOf(b, died))).toBe(3);
   expect(codeOf(resultOf(a, passed), violated())).toBe(1);
+});
+
+test('a control run failed as expected, and says nothing about a real failure beside it', () => {
+  const notice = 'This is the control run. It must fail, because of its setting.';
+  const control = resultOf('a control members=3 etcd=3.7.3', {
+    command: './drill run a --control',
+    outcome: 'violated',
+    notices: [notice],
+  });
+  const merged = matrixOf({ planned: new Map(), runs: [control, violated()], isWhole: true });
+  expect(merged).toMatchObject({
+    headline: '2 cells: 1 failed and 1 failed as expected.',
+    exitCode: 1,
+    notices: [],
+    cells: [
+      { look: { word: 'Failed as expected' }, notes: [notice] },
+      { look: { word: 'Failed' }, notes: [] },
+    ],
+  });
+  expect(lookOf(merged).word).toBe('Failed');
+  expect(matrixJunit(merged)).toContain('<testsuites name="drill" tests="2" failures="1"');
+  expect(matrixAnnotations(merged).match(/::error/g)).toHaveLength(1);
+  const page = renderMatrix(merged, '1', () => undefined);
+  expect(page.match(/<article class="failure">/g)).toHaveLength(1);
+
+  const alone = matrixOf({ planned: new Map(), runs: [control], isWhole: true });
+  expect([lookOf(alone).word, alone.exitCode]).toEqual(['Failed as expected', 1]);
 });
 
 test.each([
