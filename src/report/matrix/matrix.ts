@@ -12,6 +12,7 @@ import type { Finding } from './merge-inputs.ts';
 import type { RecordedFigures } from './releases.ts';
 import { inconclusiveIn, isControl, repeats, type RunResult } from './results.ts';
 import { findingOf, statusOf } from './run-status.ts';
+import { byVersion } from './version-order.ts';
 
 /** `accepted`: it failed, but only because of known bugs; `missing`: planned, without a result. */
 export type CellStatus = keyof typeof cellLook;
@@ -84,11 +85,12 @@ export function matrixOf(merged: Merged): Matrix {
   const failedDays = days.flatMap((day) => day.problems);
   const byCell = Map.groupBy(runs, ({ cell }) => cell);
   const { bugs, problems } = judgeAccepted(merged);
-  const cells = [...new Set([...planned.keys(), ...byCell.keys()])]
-    .map((id) => cellOf(id, planned.get(id) ?? new Set(), byCell.get(id) ?? [], bugs))
-    .toSorted(
-      (one, other) => byNumber.compare(one.etcd, other.etcd) || one.members - other.members,
-    );
+  const unsorted = [...new Set([...planned.keys(), ...byCell.keys()])].map((id) =>
+    cellOf(id, planned.get(id) ?? new Set(), byCell.get(id) ?? [], bugs),
+  );
+  const cells = unsorted
+    .toSorted((one, other) => one.members - other.members)
+    .toSorted(byVersion(unsorted));
   const isJudged = ({ status }: { readonly status: CellStatus }): boolean =>
     status !== 'inconclusive' && codeOf[status] !== exitCode.couldNotRun;
   const isComplete = merged.isWhole && !merged.gaps?.length && cells.every(isJudged);
@@ -159,9 +161,6 @@ const failedAsControl = ({ status, decisive }: Settled): boolean =>
 
 const lookOfSettled = (settled: Settled): Look =>
   failedAsControl(settled) ? failedAsExpected : cellLook[settled.status];
-
-/** 3.10 comes after 3.9. */
-const byNumber = new Intl.Collator('en', { numeric: true });
 
 /** A run that was killed has no verdict, so the matrix could not be completed. */
 const codeOf: Record<CellStatus, number> = {

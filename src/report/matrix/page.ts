@@ -8,6 +8,7 @@ import { comparisonSection, releasesSection } from './figure-sections.ts';
 import { type Matrix, type MatrixCell, lookOf } from './matrix.ts';
 import type { RunResult } from './results.ts';
 import { lookOfRun } from './run-status.ts';
+import { withRelease } from './version-order.ts';
 
 const mostCharacters = 90;
 
@@ -204,7 +205,7 @@ function changesIn(cells: readonly MatrixCell[]): string[] {
       const before = own[index];
       if (before === undefined || before.status === cell.status) return [];
       const [was, is] = [before, cell].map(({ look }) => look.word.toLowerCase());
-      return [`${name}: ${was} with etcd ${before.etcd}, ${is} with ${cell.etcd}`];
+      return [`${name}: ${was} with etcd ${withRelease(before)}, ${is} with ${withRelease(cell)}`];
     }),
   );
 }

@@ -54,6 +54,36 @@ test('shows what changed between versions', async () => {
   );
 });
 
+test('what changed follows the releases, not their names', () => {
+  const on = (etcd: string, release: string, outcome: 'held' | 'violated') => {
+    const { versions } = resultOf('').json;
+    return resultOf(`kill members=3 etcd=${etcd}`, {
+      outcome,
+      versions: { ...versions, etcd: release },
+    });
+  };
+  const merged = matrixOf({
+    planned: new Map([['pause members=3 etcd=dir:./bin', new Set([1])]]),
+    runs: [
+      on('3.10.0', '3.10.0', 'held'),
+      on('3.5.16', '3.5.16', 'held'),
+      on('go:3.6.16', '3.6.16', 'held'),
+      on('deb:bookworm', '3.4.23', 'violated'),
+    ],
+    isWhole: true,
+  });
+  expect(merged.cells.map(({ etcd }) => etcd)).toEqual([
+    'deb:bookworm',
+    '3.5.16',
+    'go:3.6.16',
+    '3.10.0',
+    'dir:./bin',
+  ]);
+  expect(renderMatrix(merged, '0.1.0', () => undefined)).toContain(
+    '<li>kill, 3 members: failed with etcd 3.4.23 (deb:bookworm), passed with 3.5.16</li>',
+  );
+});
+
 test('arrow keys move between the results', async () => {
   await using opened = await openReport(browser, page);
   const focused = () => opened.page.evaluate('document.activeElement.getAttribute("aria-label")');
