@@ -1,7 +1,17 @@
 import type { Look } from '../report/looks.ts';
 import { duration, instant, sentenceCase } from '../lib/format.ts';
 import { lanesSection } from '../report/page/charts/lanes.ts';
-import { document, html, lines, type Safe, figureList, row, scrolling, table } from '../report/page/html.ts';
+import {
+  document,
+  html,
+  lines,
+  type Safe,
+  figureList,
+  row,
+  scrolling,
+  stackingTable,
+  table,
+} from '../report/page/html.ts';
 import { byGap, checklist, type Day, followUps, noteKinds, reactions } from './day.ts';
 
 /** What the page shows beyond the day itself. */
@@ -128,19 +138,18 @@ function actions(day: Day, isStopping: boolean): Safe {
 const stages = (day: Day, { live }: Now): Safe =>
   html`<section>
     <h2>Stages</h2>
-    ${scrolling('Stages', table(
-        'stages',
-        ['Stage', 'Expected', 'Result', 'Took'],
-        day.stages.map(({ title, expected = '', state, result = '', report, startedMs, endedMs }) =>
-          row([
-            title,
-            expected,
-            html`<strong>${stageWord(state, live === undefined)}</strong> ${result}
-              ${report ? html`<a href="${linkTo(report, live?.token)}">Report</a>` : null}`,
-            startedMs === undefined || endedMs === undefined ? '' : duration(endedMs - startedMs),
-          ]),
-        ),
-      ))}
+    ${stackingTable(
+      'Stages',
+      'stages',
+      ['Stage', 'Expected', 'Result', 'Took'],
+      day.stages.map(({ title, expected = '', state, result = '', report, startedMs, endedMs }) => [
+        title,
+        expected,
+        html`<strong>${stageWord(state, live === undefined)}</strong> ${result}
+          ${report ? html`<a href="${linkTo(report, live?.token)}">Report</a>` : null}`,
+        startedMs === undefined || endedMs === undefined ? '' : duration(endedMs - startedMs),
+      ]),
+    )}
   </section>`;
 
 const stageWord = (state: Day['stages'][number]['state'], isOver: boolean): string =>
@@ -153,18 +162,17 @@ const linkTo = (report: string, token: string | undefined): string =>
 const hypothesis = (day: Day): Safe =>
   html`<section>
     <h2>Hypothesis</h2>
-    ${scrolling('Hypothesis', table(
-        'hypothesis',
-        ['Must hold', 'Now', 'Did not hold', 'Had no data'],
-        day.hypothesis.map((each) =>
-          row([
-            each.title,
-            `${each.state}: ${each.value}`,
-            breaksText(each),
-            spansText(each.missing),
-          ]),
-        ),
-      ))}
+    ${stackingTable(
+      'Hypothesis',
+      'hypothesis',
+      ['Must hold', 'Now', 'Did not hold', 'Had no data'],
+      day.hypothesis.map((each) => [
+        each.title,
+        `${each.state}: ${each.value}`,
+        breaksText(each),
+        spansText(each.missing),
+      ]),
+    )}
   </section>`;
 
 const breaksText = ({ broken, doubtful = [] }: Day['hypothesis'][number]): string =>
@@ -249,11 +257,12 @@ const notes = ({ notes: all }: Day): Safe | null =>
     ? null
     : html`<section>
         <h2>Notes</h2>
-        ${scrolling('Notes', table(
+        ${stackingTable(
+          'Notes',
           'notes',
           ['At', 'Kind', 'Note', 'By'],
-          all.map(({ t, kind, text, by = '' }) => row([duration(t), kind, text, by])),
-        ))}
+          all.map(({ t, kind, text, by = '' }) => [duration(t), kind, text, by]),
+        )}
       </section>`;
 
 function tasks(day: Day): Safe | null {
@@ -282,11 +291,14 @@ function comparison(day: Day, previous: Day | undefined): Safe | null {
   const before = figures(previous);
   return html`<section>
     <h2>Compared with ${instant(previous.startedAt)}</h2>
-    ${scrolling('Comparison', table(
-      'comparison',
-      ['', 'This time', 'Last time'],
-      Object.entries(figures(day)).map(([name, value]) => row([name, value, before[name] ?? ''])),
-    ))}
+    ${scrolling(
+      'Comparison',
+      table(
+        'comparison',
+        ['', 'This time', 'Last time'],
+        Object.entries(figures(day)).map(([name, value]) => row([name, value, before[name] ?? ''])),
+      ),
+    )}
   </section>`;
 }
 

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { Day } from '../../src/gameday/day.ts';
 import { liveFile, openPage } from '../../src/gameday/open-page.ts';
 import type { Action } from '../../src/gameday/serve-day.ts';
-import { inaccessible, openBrowser } from '../fixtures/browser.ts';
+import { inaccessible, openBrowser, unreadable } from '../fixtures/browser.ts';
 import { temporaryFolder } from '../fixtures/snapshots.ts';
 
 let browser: Browser;
@@ -114,4 +114,15 @@ test('without a connection the top of the page says so, also about a failed Stop
   ]);
   expect(await page.locator('.figures').ariaSnapshot()).not.toContain('(old)');
   expect(acted).toEqual([]);
+});
+
+test('a phone shows whole words and numbers in all tables', async () => {
+  await using watched = await watchDay();
+  const { day, page } = watched;
+  await page.setViewportSize({ width: 390, height: 800 });
+  const text = 'The dashboard shows that the leader is unreachable, and EtcdNoLeader fires';
+  day.stages = [{ title: 'Drill partition', expected: text, state: 'running' }];
+  day.notes.push({ t: 14_250, kind: 'diagnosed', text, by: 'Alexandra' });
+  await page.getByText('Alexandra').waitFor();
+  expect(await unreadable(page, 'section > .scroll td')).toEqual([]);
 });

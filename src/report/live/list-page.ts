@@ -1,6 +1,6 @@
 import { cutText, instant } from '../../lib/format.ts';
 import type { Look } from '../looks.ts';
-import { document, html, row, scrolling, table } from '../page/html.ts';
+import { document, html, stackingTable } from '../page/html.ts';
 
 export interface ListedRun {
   /** Path of its page on the server. */
@@ -19,14 +19,12 @@ export function renderList(
   runs: readonly ListedRun[],
   drillVersion: string,
 ): string {
-  const rows = runs.map(({ href, name, startedAt, look: { word, mark, tone }, finding }) =>
-    row([
-      html`<span class="verdict ${tone}"><span aria-hidden="true">${mark}</span> ${word}</span>`,
-      html`<a href="${href}">${name}</a>`,
-      cutText(finding, mostCharacters),
-      instant(startedAt),
-    ]),
-  );
+  const rows = runs.map(({ href, name, startedAt, look: { word, mark, tone }, finding }) => [
+    html`<span class="verdict ${tone}"><span aria-hidden="true">${mark}</span> ${word}</span>`,
+    html`<a href="${href}">${name}</a>`,
+    cutText(finding, mostCharacters),
+    instant(startedAt),
+  ]);
   return document({
     title: `drill: ${folder}`,
     drillVersion,
@@ -37,7 +35,7 @@ export function renderList(
       ${
         runs.length === 0
           ? html`<p class="empty">No run yet. Start one with <code>drill run partition</code>.</p>`
-          : scrolling('Runs', table('runs', ['Result', 'Run', 'Finding', 'Time'], rows))
+          : stackingTable('Runs', 'runs', ['Result', 'Run', 'Finding', 'Time'], rows)
       }
     </section>`,
     footer: html`drill ${drillVersion}`,

@@ -1,7 +1,7 @@
 import { scaleLinear } from 'd3-scale';
 import { median } from 'simple-statistics';
 import { quantity } from '../../lib/format.ts';
-import { html, type Safe, row, scrolling, table } from '../page/html.ts';
+import { html, type Safe, stackingTable } from '../page/html.ts';
 import { comparisonLook, differenceText, middleText, verdictText } from './comparison-text.ts';
 import {
   type ComparedDrill,
@@ -28,7 +28,7 @@ function drillTable({ name, figures }: ComparedDrill, baseline: string, candidat
   const headings = ['Figure', 'Runs', baseline, candidate, 'Difference', 'Result'];
   const rows = figures.map((figure) => {
     const { mark, tone } = comparisonLook[figure.verdict];
-    return row([
+    return [
       figure.kind.label,
       samples(figure, baseline, candidate),
       middleText(figure, figure.baseline),
@@ -37,11 +37,11 @@ function drillTable({ name, figures }: ComparedDrill, baseline: string, candidat
       html`<span class="verdict ${tone}"
         ><span aria-hidden="true">${mark}</span> ${verdictText(figure)}</span
       >`,
-    ]);
+    ];
   });
   return html`<div class="card">
     <h3>${name}</h3>
-    ${scrolling(name, table('comparison', headings, rows))}
+    ${stackingTable(name, 'comparison', headings, rows)}
   </div>`;
 }
 
@@ -109,9 +109,9 @@ function figureTable(
     const compared = points.filter(({ aside }) => !aside).map(({ value }) => value);
     const middle =
       compared.length === 0 ? 'another machine' : quantity(median(compared), kind.unit);
-    return row([etcd, strips(`${kind.label} with etcd ${etcd}`, [points], largest), middle]);
+    return [etcd, strips(`${kind.label} with etcd ${etcd}`, [points], largest), middle];
   });
-  return scrolling(kind.label, table('comparison', ['etcd', kind.label, 'Median'], rows));
+  return stackingTable(kind.label, 'comparison', ['etcd', kind.label, 'Median'], rows);
 }
 
 export interface StripPoint {

@@ -133,6 +133,22 @@ export const table = (name: string, headings: readonly string[], rows: readonly 
     </tbody>
   </table>`;
 
+/** A table of sentences. On a narrow screen each row becomes a list of its headings and cells. */
+export function stackingTable(
+  label: string,
+  name: string,
+  headings: readonly string[],
+  rows: readonly (readonly Part[])[],
+): Safe {
+  const labelled = rows.map(
+    (cells) =>
+      html`<tr>
+        ${cells.map((content, column) => html`<td data-label="${headings[column] ?? ''}">${content}</td>`)}
+      </tr>`,
+  );
+  return scrolling(label, table(`${name} stacking`, headings, labelled));
+}
+
 /** Figures below a headline, by name. */
 export const figureList = (figures: Readonly<Record<string, string>>): Safe =>
   html`<dl class="figures">

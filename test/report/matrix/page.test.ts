@@ -3,7 +3,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { comparisonOf } from '../../../src/report/matrix/comparison.ts';
 import { matrixOf } from '../../../src/report/matrix/matrix.ts';
 import { renderMatrix } from '../../../src/report/matrix/page.ts';
-import { inaccessible, openBrowser, openReport } from '../../fixtures/browser.ts';
+import { inaccessible, openBrowser, openReport, unreadable } from '../../fixtures/browser.ts';
 import { hostile } from '../../fixtures/hostile-run.ts';
 import { resultOf, verdictOf } from '../../fixtures/results.ts';
 
@@ -82,6 +82,12 @@ test('what changed follows the releases, not their names', () => {
   expect(renderMatrix(merged, '0.1.0', () => undefined)).toContain(
     '<li>kill, 3 members: failed with etcd 3.4.23 (deb:bookworm), passed with 3.5.16</li>',
   );
+});
+
+test('a phone shows all figures of a comparison', async () => {
+  await using opened = await openReport(browser, page, { viewport: { width: 390, height: 800 } });
+  expect(await opened.page.locator('.comparison td').count()).toBeGreaterThan(0);
+  expect(await unreadable(opened.page, '.comparison td')).toEqual([]);
 });
 
 test('arrow keys move between the results', async () => {

@@ -43,7 +43,7 @@ test('runs with other fields of the cluster are a series of their own', () => {
 test('a patched build has its own row', () => {
   const patched = { ...latest, cell: 'kill members=3 etcd=dir:./bin' };
   const page = drawn(recorded('3.6.16', 'new', '2026-12-01T00:00:00Z'), patched);
-  expect([...page.matchAll(/<td>(3\..*?)</g)].map(([, name]) => name)).toEqual([
+  expect([...page.matchAll(/<td data-label="etcd">(3\..*?)</g)].map(([, name]) => name)).toEqual([
     '3.6.16',
     '3.7.3 (dir:./bin)',
     '3.7.3',

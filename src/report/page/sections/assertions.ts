@@ -10,7 +10,16 @@ import {
   violationGroups,
 } from '../../model/checks.ts';
 import type { Proof } from '../../model/proof.ts';
-import { html, type Safe, definitions, list, row, scrolling, table } from '../html.ts';
+import {
+  html,
+  type Safe,
+  definitions,
+  list,
+  row,
+  scrolling,
+  stackingTable,
+  table,
+} from '../html.ts';
 
 const mostViolations = 20;
 const mostCharacters = 600;
@@ -53,13 +62,15 @@ function stepRows(open: readonly Verdict[], proofs: readonly Proof[]): Safe[] {
 
 function guarantees(general: readonly Verdict[]): Safe | null {
   if (general.length === 0) return null;
-  const rows = general.map(({ status, title, summary }) =>
-    row([pill(status), title, cutText(summary, mostCharacters)]),
-  );
+  const rows = general.map(({ status, title, summary }) => [
+    pill(status),
+    title,
+    cutText(summary, mostCharacters),
+  ]);
   return html`<details class="guarantees">
     <summary>${generalText(general)}</summary>
     ${definitions('facts', evidenceOf(general))}
-    ${scrolling('General checks', table('general', ['Result', 'Check', 'Finding'], rows))}
+    ${stackingTable('General checks', 'general', ['Result', 'Check', 'Finding'], rows)}
   </details>`;
 }
 

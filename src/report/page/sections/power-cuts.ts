@@ -2,7 +2,7 @@ import type { PowerCut } from '../../../facts/power-cuts.ts';
 import { amount, count, cutText, moment } from '../../../lib/format.ts';
 import type { Look } from '../../looks.ts';
 import type { ReportModel } from '../../model.ts';
-import { html, type Safe, row, scrolling, table } from '../html.ts';
+import { html, type Safe, row, scrolling, stackingTable, table } from '../html.ts';
 
 const mostCharacters = 600;
 
@@ -33,14 +33,12 @@ export function copyEvidence(found: PowerCut): Safe {
   if (failure === undefined) return html`<p>${about}: ${pill(resultOf(found))}</p>`;
   // Older journals name only the first member that failed.
   const members = copy ?? [{ name: '', problem: failure }];
-  const rows = members.map(({ name, problem }) =>
-    row([
-      name,
-      problem === undefined ? 'answered' : html`<code>${cutText(problem, mostCharacters)}</code>`,
-    ]),
-  );
+  const rows = members.map(({ name, problem }) => [
+    name,
+    problem === undefined ? 'answered' : html`<code>${cutText(problem, mostCharacters)}</code>`,
+  ]);
   return html`<p>${about}:</p>
-    ${scrolling(`Members after power cut ${cut}`, table('proof', ['Member', 'What happened'], rows))}`;
+    ${stackingTable(`Members after power cut ${cut}`, 'proof', ['Member', 'What happened'], rows)}`;
 }
 
 type Result = Pick<Look, 'word' | 'tone'>;
