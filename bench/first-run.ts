@@ -71,7 +71,7 @@ async function compileEtcd(): Promise<void> {
   writeFileSync(join(cwd, 'go.mod'), 'module reference\n');
   const options = { cwd, env: { ...emptyCaches('reference'), CGO_ENABLED: '0' } };
   const server = 'go.etcd.io/etcd/server/v3';
-  await execa('go', ['get', `${server}@v3.7.3`], options);
+  await execa('go', ['get', `${server}@v3.7.5`], options);
   await execa('go', ['build', '-trimpath', '-o', 'etcd', server], options);
 }
 

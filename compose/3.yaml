@@ -13,7 +13,7 @@
 name: etcd-3
 
 x-etcd: &etcd
-  image: ${ETCD_IMAGE:-gcr.io/etcd-development/etcd:v3.7.3}
+  image: ${ETCD_IMAGE:-gcr.io/etcd-development/etcd:v3.7.5}
   restart: unless-stopped
   depends_on: { disks: { condition: service_healthy } }
   environment:

@@ -18,7 +18,7 @@ export function composeFile(size: number): string {
 name: etcd-${size}
 
 x-etcd: &etcd
-  image: \${ETCD_IMAGE:-gcr.io/etcd-development/etcd:v3.7.3}
+  image: \${ETCD_IMAGE:-gcr.io/etcd-development/etcd:v3.7.5}
   restart: unless-stopped
   depends_on: { disks: { condition: service_healthy } }
   environment:

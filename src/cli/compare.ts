@@ -46,8 +46,8 @@ export default command({
     output,
   },
   examples: {
-    'compare --baseline 3.6.16 --candidate 3.7.3': 'Is 3.7.3 as fast as 3.6.16 on this machine?',
-    'compare --baseline 3.7.3 --candidate dir:./bin kill': 'Compare your own build',
+    'compare --baseline 3.6.16 --candidate 3.7.5': 'Is 3.7.5 as fast as 3.6.16 on this machine?',
+    'compare --baseline 3.7.5 --candidate dir:./bin kill': 'Compare your own build',
     'compare throughput --candidate-cluster snapshotCount=100000':
       'Does this setting make writes faster here?',
     'compare throughput --candidate-set puts=100': 'What do large transactions bring?',
@@ -112,7 +112,7 @@ export async function settleSides(
   };
   if (compared.baseline === compared.candidate)
     throw new DrillError(
-      `Both sides are etcd ${compared.baseline}. Choose another \`--candidate\`, or set a field with \`--candidate-cluster\`. To compare a release with itself, name it once by its version and once by its source, such as \`3.7.3\` and \`go:3.7.3\`.`,
+      `Both sides are etcd ${compared.baseline}. Choose another \`--candidate\`, or set a field with \`--candidate-cluster\`. To compare a release with itself, name it once by its version and once by its source, such as \`3.7.5\` and \`go:3.7.5\`.`,
     );
   // Neighbours in the plan run one after the other.
   const inTurn = settled.cells.flatMap((cell, index) => [cell, ...cells.slice(index, index + 1)]);

@@ -15,7 +15,7 @@ export function overview(): string {
     `Start here:
   Does my cluster survive?  ${program()} run partition
   Does my backup restore?   ${program()} rehearse backup.db
-  Is this upgrade safe?     ${program()} upgrade check --endpoints HOST:PORT --to 3.7.3`,
+  Is this upgrade safe?     ${program()} upgrade check --endpoints HOST:PORT --to 3.7.5`,
     ...groups,
     'Flags and examples of a command: `drill COMMAND --help`',
   ].join('\n\n');

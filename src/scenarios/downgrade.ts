@@ -23,7 +23,7 @@ export default scenario(
       'A member older than the cluster version exits at once (`version "3.7.0" is not supported` since 3.6, `invalid downgrade` before). `etcdctl downgrade enable` first lowers the version of the cluster and its storage, within seconds and under load. Then downgrade one member after another, as in an upgrade. Go one minor version at a time, down to 3.5. From there, members of 3.4.32 or later can join with `--next-cluster-version-compatible`; for anything older you need a snapshot from before the upgrade. `etcdctl downgrade cancel` reports success even if no downgrade was in progress.',
     matrix: { members: [3, 5, 7] },
     parameters: {
-      from: version('3.7.3', 'version at the start'),
+      from: version('3.7.5', 'version at the start'),
       to: version('3.6.16', 'version at the end, 3.5 or newer'),
       enable: choice(['yes', 'no'], 'yes', 'whether to run `downgrade enable` before each step'),
       ending: choice(

@@ -225,14 +225,14 @@ test('`--power-cuts` adds disks that can be cloned, except for drills that damag
   const changed = { drills: ['partition', 'corruption'], 'power-cuts': 5 };
   const [partition, corruption] = (await settleRun(flags(changed), {})).cells;
   expect(partition).toMatchObject({
-    id: 'partition power-cuts=5 members=3 etcd=3.7.3',
+    id: 'partition power-cuts=5 members=3 etcd=3.7.5',
     cell: { powerCuts: 5 },
     spec: { disks: { cloneable: true } },
     notices: [],
   });
   expect(corruption?.cell.powerCuts).toBeUndefined();
   expect(corruption).toMatchObject({
-    id: 'corruption members=3 etcd=3.7.3',
+    id: 'corruption members=3 etcd=3.7.5',
     spec: { disks: { cloneable: false } },
     notices: ['`--power-cuts` is ignored: the drill damages data itself.'],
   });
@@ -258,7 +258,7 @@ describe('`--cluster`', () => {
 
   test('sets fields of the cluster, and names the cell', async () => {
     expect(await settled('kill', 'snapshotCount=500', 'electionMs=2000')).toMatchObject({
-      id: 'kill members=3 etcd=3.7.3 snapshotCount=500 electionMs=2000',
+      id: 'kill members=3 etcd=3.7.5 snapshotCount=500 electionMs=2000',
       spec: { snapshotCount: 500, electionMs: 2000 },
       notices: [],
     });
@@ -266,7 +266,7 @@ describe('`--cluster`', () => {
 
   test('leaves alone what the drill is about, and says so', async () => {
     expect(await settled('lagging-follower', 'snapshotCount=5000', 'maxWals=2')).toMatchObject({
-      id: 'lagging-follower members=3 etcd=3.7.3 maxWals=2',
+      id: 'lagging-follower members=3 etcd=3.7.5 maxWals=2',
       spec: { snapshotCount: 100, maxWals: 2 },
       notices: [
         '`--cluster snapshotCount=5000` is ignored: lagging-follower sets this field itself.',
@@ -313,7 +313,7 @@ describe('`--kubernetes`', () => {
   test('publishes a port for API servers, and names the cell', async () => {
     const { cells } = await settle('partition');
     expect(cells[0]).toMatchObject({
-      id: 'partition kubernetes members=3 etcd=3.7.3',
+      id: 'partition kubernetes members=3 etcd=3.7.5',
       spec: { kubernetes: true },
       cell: { kubernetes: true },
     });

@@ -206,9 +206,9 @@ test('names the known flaws that concern the cluster, and where they end', () =>
 });
 
 test.each([
-  ['3.7.0', '3.8.0', '3.7.4'],
-  ['3.7.0', '3.7.9', '3.7.4'],
-  ['3.5.0', '3.5.99', '3.5.36'],
+  ['3.7.0', '3.8.0', '3.7.5'],
+  ['3.7.0', '3.7.9', '3.7.5'],
+  ['3.5.0', '3.5.99', '3.5.37'],
 ])('does not call the change from %s to the unknown %s safe', (cluster, to, newest) => {
   const text = resultText(facts(cluster), to, []);
   expect(text).toMatch(/^Unknown whether it is safe/);

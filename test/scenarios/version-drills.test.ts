@@ -24,7 +24,7 @@ test('an upgrade includes every minor version and required patch release', async
 }, 30_000);
 
 test('a downgrade includes every minor version', async () => {
-  expect(await settle('downgrade', 'to=3.5.35')).toEqual(['3.7.3', '3.6.16', '3.5.35']);
+  expect(await settle('downgrade', 'to=3.5.35')).toEqual(['3.7.5', '3.6.16', '3.5.35']);
 }, 30_000);
 
 test.each([
@@ -40,8 +40,8 @@ test.each([
   ],
   [
     'downgrade',
-    ['to=3.7.4'],
-    'Cannot run downgrade: 3.7.4 is not older than 3.7.3. Use `drill run rolling-upgrade` to upgrade.',
+    ['to=3.7.6'],
+    'Cannot run downgrade: 3.7.6 is not older than 3.7.5. Use `drill run rolling-upgrade` to upgrade.',
   ],
   [
     'downgrade',

@@ -1,5 +1,5 @@
 /** Used without `--etcd`: the newest stable release. */
-export const defaultEtcdVersion = '3.7.3';
+export const defaultEtcdVersion = '3.7.5';
 
 /** The etcd version in each stable Debian release. */
 export const debianEtcdVersions = {

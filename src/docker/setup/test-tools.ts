@@ -1,9 +1,10 @@
 import type { Announce } from '../engine.ts';
+import { defaultEtcdVersion } from '../images/etcd-versions.ts';
 import { installPackages } from './debian.ts';
 import { hasProgram } from './run-program.ts';
 
 /** The versions that `npm test` runs: the default, and two from Debian, because compiling another takes a minute. */
-export const testedEtcdVersions = ['3.4.23', '3.5.16', '3.7.3'] as const;
+export const testedEtcdVersions = ['3.4.23', '3.5.16', defaultEtcdVersion] as const;
 
 /** What opens reports in tests, the fastest first: the shell needs a third of the processor time. */
 export const browsers = ['chromium-headless-shell', 'chromium'] as const;

@@ -131,6 +131,10 @@ export const knownFlaws = {
       what: 'can confirm the renewal of a lease that is already revoked',
       affects: '<3.4.38 || 3.5.0 - 3.5.22 || 3.6.0 - 3.6.4',
     },
+    22652: {
+      what: 'can answer linearizable reads with old data on a leader that was removed from a cluster of two',
+      affects: '<3.5.36 || >=3.6.0',
+    },
     'watch without previous values': {
       what: 'can leave out the previous values in the first events of a watch',
       affects: '>=3.3.0',
@@ -162,6 +166,11 @@ export const knownFlaws = {
     22386: {
       what: 'checks no permissions of deletions and user changes during the alarm NOSPACE',
       affects: '<3.5.36',
+      only: 'auth',
+    },
+    23024: {
+      what: 'lets a user who may read or delete one key do so with all later keys',
+      affects: '<3.5.37 || 3.6.0 - 3.6.17 || 3.7.0 - 3.7.4',
       only: 'auth',
     },
     'GHSA-3wh4-j44w-pg92': {
@@ -244,6 +253,18 @@ export const knownFlaws = {
     22340: {
       what: 'may not start after a power cut while it received a snapshot',
       affects: '<3.5.35 || 3.6.0 - 3.6.14 || 3.7.0 - 3.7.1',
+    },
+    22655: {
+      what: 'may never start again after `--force-new-cluster` if its database is ahead of its log',
+      affects: '3.5.22 - 3.5.35 || 3.6.1 - 3.6.16 || 3.7.0 - 3.7.3',
+    },
+    22999: {
+      what: 'may not start after a power cut that follows a defragmentation',
+      affects: '<3.5.37 || 3.6.0 - 3.6.17 || 3.7.0 - 3.7.4',
+    },
+    23079: {
+      what: 'can take minutes to notice that the link to a peer has gone silent',
+      affects: '3.5.0 - 3.5.36 || 3.6.0 - 3.6.17 || 3.7.0 - 3.7.4',
     },
     'GHSA-6vch-q96h-7gc3': {
       what: 'can be exhausted by clients that never finish their TLS handshake',

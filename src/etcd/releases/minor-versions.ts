@@ -23,7 +23,7 @@ export const minorVersions: Readonly<Record<number, MinorVersion>> = {
     removedFlags: ['--ca-file', '--peer-ca-file'],
   },
   5: {
-    newest: '3.5.36',
+    newest: '3.5.37',
     inDrills: '3.5.35',
     removedFlags: [
       '--debug',
@@ -59,7 +59,7 @@ export const minorVersions: Readonly<Record<number, MinorVersion>> = {
     ],
   },
   6: {
-    newest: '3.6.17',
+    newest: '3.6.18',
     inDrills: '3.6.16',
     upgradeFrom: '3.5.32',
     removedFlags: [
@@ -106,8 +106,8 @@ export const minorVersions: Readonly<Record<number, MinorVersion>> = {
     ],
   },
   7: {
-    newest: '3.7.4',
-    inDrills: '3.7.3',
+    newest: '3.7.5',
+    inDrills: '3.7.5',
     upgradeFrom: '3.6.11',
     removedFlags: ['--discovery', '--discovery-proxy', '--experimental-*'],
     addedFlags: ['--feature-gates=FastLeaseKeepAlive', '--feature-gates=PriorityRequest'],

@@ -26,7 +26,7 @@ test('uses the newest stable version by default', async () => {
 });
 
 describe('if the default version is not available', () => {
-  const why = 'etcd 3.7.3 is not available:\n  Go: none here';
+  const why = 'etcd 3.7.5 is not available:\n  Go: none here';
 
   test('uses the newest version from Debian, with a notice', async () => {
     const image = { reference: 'sha256:ab', version: '3.5.16', source: 'deb:trixie' };

@@ -1,4 +1,6 @@
 import { expect, test } from 'vitest';
+import minorOf from 'semver/functions/minor.js';
+import { defaultEtcdVersion } from '../../../src/docker/images/etcd-versions.ts';
 import type { FlawId } from '../../../src/etcd/releases/known-flaws.ts';
 import {
   bestRelease,
@@ -46,7 +48,7 @@ test.each<[string, FlawId]>([
   ['3.3.27', '22386'],
   // It came back.
   ['3.5.16', '15247'],
-  ['3.7.4', '15247'],
+  ['3.7.5', '15247'],
   ['3.4.45', '22376'],
   ['3.5.16', '22376'],
   ['3.7.4', '22376'],
@@ -76,12 +78,27 @@ test('chooses the release with the fewest flaws, and tells which losses are left
   };
   // 3.4.33 can lose data in fewer ways, but lacks seven fixes.
   expect(best(4)).toEqual(['3.4.45', '15247', '18667', '20055', '22376']);
-  expect(best(7)).toEqual(['3.7.4', '15247', '22376']);
+  expect(best(7)).toEqual(['3.7.5', '15247', '22376']);
   expect(bestRelease(8, cluster)).toBeUndefined();
 });
 
 test('knows the releases up to the newest one of each minor version', () => {
-  expect(['3.3.0', '3.5.36', '3.7.4'].map(isKnownRelease)).toEqual([true, true, true]);
-  const unknown = ['3.2.32', '3.5.99', '3.7.5', '3.8.0', '3.8.0-alpha.0', '3.7.0-rc.0', '4.7.0'];
+  expect(['3.3.0', '3.5.37', '3.6.18', '3.7.5'].filter(isKnownRelease)).toHaveLength(4);
+  const unknown = ['3.2.32', '3.5.99', '3.7.6', '3.8.0', '3.8.0-alpha.0', '3.7.0-rc.0', '4.7.0'];
   expect(unknown.filter(isKnownRelease)).toEqual([]);
+});
+
+test.for([
+  ['22652', ['3.5.36']],
+  ['22655', ['3.5.36', '3.6.17', '3.7.4']],
+  ['22999', ['3.5.37', '3.6.18', '3.7.5']],
+  ['23024', ['3.5.37', '3.6.18', '3.7.5']],
+  ['23079', ['3.5.37', '3.6.18', '3.7.5']],
+] as const)('knows where %s is fixed', ([id, fixes]) => {
+  expect(fixesOf(id)).toEqual(fixes);
+});
+
+test('the default is the release that drill advises', () => {
+  expect(bestRelease(minorOf(defaultEtcdVersion), cluster)?.release).toBe(defaultEtcdVersion);
+  expect(bestRelease(minorOf(defaultEtcdVersion) + 1, cluster)).toBeUndefined();
 });

@@ -182,7 +182,7 @@ describe('rejects an upgrade', () => {
       of35('3.5.35'),
       '3.7.3',
       '3.7.3 is 2 minor versions above the cluster version 3.5.0; etcd upgrades one at a time',
-      'Upgrade every member to 3.6.17, and wait until the cluster version is 3.6.0.',
+      'Upgrade every member to 3.6.18, and wait until the cluster version is 3.6.0.',
     ],
     [
       'downgrade-not-enabled',
@@ -203,7 +203,7 @@ describe('rejects an upgrade', () => {
       cluster({ clusterVersion: '3.7.0' }, { storageVersion: '3.7.0' }),
       '3.5.35',
       '3.5.35 is 2 minor versions below the cluster version 3.7.0; etcd downgrades one at a time',
-      'Downgrade to 3.6.17.',
+      'Downgrade to 3.6.18.',
     ],
     [
       'downgrade-not-enabled',
@@ -231,14 +231,14 @@ describe('rejects an upgrade', () => {
       cluster({}, v('3.6.10')),
       '3.7.4',
       'm1 runs 3.6.10, m2 runs 3.6.10, m3 runs 3.6.10, and etcd requires 3.6.11 or later before 3.7 (https://etcd.io/docs/v3.7/upgrades/upgrade_3_7/)',
-      'Upgrade every member to 3.6.17.',
+      'Upgrade every member to 3.6.18.',
     ],
     [
       'minimum-release',
       of35('3.5.31'),
       '3.6.17',
       'm1 runs 3.5.31, m2 runs 3.5.31, m3 runs 3.5.31, and etcd requires 3.5.32 or later before 3.6 (https://etcd.io/docs/v3.6/upgrades/upgrade_3_6/)',
-      'Upgrade every member to 3.5.36.',
+      'Upgrade every member to 3.5.37.',
     ],
     [
       'storage-version',
@@ -252,14 +252,14 @@ describe('rejects an upgrade', () => {
       of34('3.4.23'),
       '3.5.2',
       '3.5.2 can leave members with different data after a restart if leases have negative ids (https://github.com/etcd-io/etcd/issues/13676), and can leave members with different data after a SIGKILL under load (https://github.com/etcd-io/etcd/issues/13766), and can leave members with different data after one recovered from a snapshot (https://github.com/etcd-io/etcd/issues/14648), and can leave members with different data after a crash during a defragmentation (https://github.com/etcd-io/etcd/issues/14733), and can leave members with different data after `--force-new-cluster` (https://github.com/etcd-io/etcd/issues/20055), and can corrupt a member that catches up from a snapshot during a defragmentation (https://github.com/etcd-io/etcd/issues/20271)',
-      `Choose 3.5.36 instead. No release of 3.5 is without such flaws: ${stillIn35}.`,
+      `Choose 3.5.37 instead. No release of 3.5 is without such flaws: ${stillIn35}.`,
     ],
     [
       'known-data-loss',
       alone(of34('3.4.23')),
       '3.5.4',
       '3.5.4 can lose acknowledged writes of a single-member cluster (https://github.com/etcd-io/etcd/issues/14370), and can leave members with different data after one recovered from a snapshot (https://github.com/etcd-io/etcd/issues/14648), and can leave members with different data after a crash during a defragmentation (https://github.com/etcd-io/etcd/issues/14733), and can leave members with different data after `--force-new-cluster` (https://github.com/etcd-io/etcd/issues/20055), and can corrupt a member that catches up from a snapshot during a defragmentation (https://github.com/etcd-io/etcd/issues/20271)',
-      `Choose 3.5.36 instead. No release of 3.5 is without such flaws: ${stillIn35}.`,
+      `Choose 3.5.37 instead. No release of 3.5 is without such flaws: ${stillIn35}.`,
     ],
     [
       'known-data-loss',
@@ -273,14 +273,14 @@ describe('rejects an upgrade', () => {
       of35('3.5.16'),
       '3.6.16',
       'members that were promoted from learners (the member list does not show which) become learners again after an upgrade from 3.5.16 to 3.6.16, and members that were removed can come back and cost the quorum',
-      'Upgrade every member to 3.5.36, then restart each one again.',
+      'Upgrade every member to 3.5.37, then restart each one again.',
     ],
     [
       'promoted-learners',
       of35('3.5.25', { wasLearner: true }),
       '3.6.16',
       'promoted learners (m1, m2, m3) become learners again after an upgrade from 3.5.25 to 3.6.16, and members that were removed can come back and cost the quorum',
-      'Upgrade every member to 3.5.36, then restart each one again.',
+      'Upgrade every member to 3.5.37, then restart each one again.',
     ],
     [
       'old-entries',
