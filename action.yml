@@ -8,7 +8,8 @@ runs:
   using: composite
   steps:
     - uses: actions/setup-node@v5
-      with: { node-version: 24 }
+      # Otherwise `packageManager` in the workspace turns on a cache that needs that program and its lockfile.
+      with: { node-version: 24, package-manager-cache: false }
     - id: images
       run: echo "key=$("$GITHUB_ACTION_PATH/package/images-key.sh")" >>"$GITHUB_OUTPUT"
       shell: bash
