@@ -5,6 +5,8 @@ const eventSchema = z.object({
   status: z.string().optional(),
   stream: z.string().optional(),
   error: z.string().optional(),
+  /** Replaces `error`, which is deprecated since API 1.48. */
+  errorDetail: z.object({ message: z.string().optional() }).optional(),
   aux: z.object({ ID: z.string().optional() }).optional(),
 });
 export type ProgressEvent = z.infer<typeof eventSchema>;
@@ -20,7 +22,7 @@ export async function followProgress(
     );
   });
   const parsed = events.map((event) => eventSchema.parse(event));
-  const failed = parsed.find((event) => event.error !== undefined);
-  if (failed?.error !== undefined) throw new Error(failed.error);
+  const failed = parsed.find(({ error, errorDetail }) => (errorDetail ?? error) !== undefined);
+  if (failed) throw new Error(failed.errorDetail?.message ?? failed.error);
   return parsed;
 }
