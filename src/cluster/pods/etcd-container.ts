@@ -1,4 +1,5 @@
 import type Docker from 'dockerode';
+import { etcdEnvironment } from '../../docker/etcd-environment.ts';
 import { docker } from '../../docker/docker-errors.ts';
 import { type Engine, type EtcdImage, labels } from '../../docker/engine.ts';
 import type { ClusterSpec } from '../spec.ts';
@@ -38,7 +39,7 @@ export async function createEtcdContainer(
       Entrypoint: [...command],
       Cmd: [],
       User: '0',
-      Env: spec.tls ? etcdctlEnvironment : [],
+      Env: [...etcdEnvironment(engine), ...(spec.tls ? etcdctlEnvironment : [])],
       Labels: {
         ...labelsFor(identity, 'etcd', member),
         [labels.version]: image.version,

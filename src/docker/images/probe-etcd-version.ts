@@ -1,5 +1,6 @@
 import type { Engine } from '../engine.ts';
 import { engineErrorText } from '../docker-errors.ts';
+import { etcdEnvironment } from '../etcd-environment.ts';
 import { runOnce } from '../run-once.ts';
 import { DrillError } from '../../lib/errors.ts';
 
@@ -16,7 +17,8 @@ export async function probeEtcdVersion(engine: Engine, image: string): Promise<s
 
 async function runEtcd(engine: Engine, image: string): Promise<string> {
   try {
-    return (await runOnce(engine, { image, command: ['etcd', '--version'] })).output;
+    const environment = etcdEnvironment(engine);
+    return (await runOnce(engine, { image, command: ['etcd', '--version'], environment })).output;
   } catch (error) {
     return engineErrorText(error);
   }
