@@ -1,6 +1,7 @@
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Announce } from '../engine.ts';
-import { debianMirror, installPackages, whyNoInstall } from '../setup/debian.ts';
+import { debianMirror, installPackages } from '../setup/debian.ts';
 import { withLock } from '../setup/lock.ts';
 import { hasProgram, runProgram } from '../setup/run-program.ts';
 import { withTemporaryFolder } from './temporary-folder.ts';
@@ -19,27 +20,22 @@ export interface DebianRootfs {
   readonly architecture: string;
 }
 
-/** Why `withDebianRootfs` does not work on this machine; undefined if it does. */
-export function whyNoRootfs(): string | undefined {
-  if (hasProgram('mmdebstrap')) return undefined;
-  const refusal = whyNoInstall();
-  return refusal && `mmdebstrap is not installed, and ${refusal}`;
-}
-
 /** Builds a Debian root file system as a tar file, which is deleted after `use`. */
 export async function withDebianRootfs<T>(
   { suite, packages, variant, setUp = [], architecture }: DebianRootfs,
   announce: Announce,
   use: (tarFile: string) => Promise<T>,
 ): Promise<T> {
-  if (!hasProgram('mmdebstrap'))
+  if (missingPackages().length > 0)
     await withLock('install mmdebstrap', async () => {
-      if (!hasProgram('mmdebstrap')) await installPackages(['mmdebstrap'], announce);
+      const missing = missingPackages();
+      if (missing.length > 0) await installPackages(missing, announce);
     });
   return withTemporaryFolder('rootfs', async (folder, signal) => {
     const tarFile = join(folder, 'rootfs.tar');
     const args = [
       `--variant=${variant}`,
+      `--keyring=${keyring}`,
       `--include=${packages.join(',')}`,
       `--architectures=${architecture}`,
       ...(variant === 'essential' ? withoutDocumentation : []),
@@ -52,6 +48,14 @@ export async function withDebianRootfs<T>(
     return use(tarFile);
   });
 }
+
+/** Apt trusts these keys only on Debian itself. */
+const keyring = '/usr/share/keyrings/debian-archive-keyring.gpg';
+
+const missingPackages = (): string[] => [
+  ...(hasProgram('mmdebstrap') ? [] : ['mmdebstrap']),
+  ...(existsSync(keyring) ? [] : ['debian-archive-keyring']),
+];
 
 const withoutDocumentation = ['doc', 'man', 'locale'].map(
   (folder) => `--dpkgopt=path-exclude=/usr/share/${folder}/*`,

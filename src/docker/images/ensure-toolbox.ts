@@ -1,9 +1,6 @@
 import { createReadStream } from 'node:fs';
-import { DrillError } from '../../lib/errors.ts';
-import { engineErrorText } from '../docker-errors.ts';
-import { buildImage } from './build-image.ts';
-import { debianDockerfile } from './debian-dockerfile.ts';
-import { whyNoRootfs, withDebianRootfs } from './debian-rootfs.ts';
+import { buildDebianImage, debianBase } from './debian-image.ts';
+import { withDebianRootfs } from './debian-rootfs.ts';
 import type { ImageContext } from './etcd-image.ts';
 import { findOrBuild, imageLabels } from './find-or-build.ts';
 import { importImage } from './import-image.ts';
@@ -20,37 +17,21 @@ export async function ensureToolbox(
   );
 }
 
-async function build(
-  { engine, announce }: ImageContext,
+function build(
+  context: ImageContext,
   { key, tag, suite, packages, setUp }: Awaited<ReturnType<typeof toolboxRecipe>>,
   repo: string,
 ): Promise<string> {
+  const { engine, announce } = context;
   const labels = imageLabels(key);
-  const { architecture } = engine;
-  // Configuring packages runs programs of the engine's architecture.
-  const refusal =
-    setUp || goArchitecture === architecture
-      ? whyNoRootfs()
-      : `this machine is ${goArchitecture}, the engine ${architecture}`;
-  if (refusal === undefined) {
-    const how = setUp
-      ? ({ variant: 'extract', setUp } as const)
-      : ({ variant: 'essential' } as const);
-    return withDebianRootfs({ suite, packages, architecture, ...how }, announce, (file) =>
+  const how = setUp
+    ? ({ variant: 'extract', setUp } as const)
+    : ({ variant: 'essential' } as const);
+  const rootfs = { suite, packages, architecture: engine.architecture, ...how };
+  const image = { base: debianBase(suite), packages, setUp, labels, tag: `${repo}:${tag}` };
+  return buildDebianImage(context, image, () =>
+    withDebianRootfs(rootfs, announce, (file) =>
       importImage(engine, createReadStream(file), { labels, name: { repo, tag } }),
-    );
-  }
-  const dockerfile = debianDockerfile(suite, packages, setUp);
-  try {
-    return await buildImage(engine, dockerfile, { labels, tag: `${repo}:${tag}` });
-  } catch (error) {
-    throw new DrillError(
-      `Cannot build ${repo}, neither with mmdebstrap (${refusal}) nor from ` +
-        `debian:${suite}-slim (${engineErrorText(error)}). Fix one of the two.`,
-      undefined,
-      error,
-    );
-  }
+    ),
+  );
 }
-
-const goArchitecture = process.arch === 'x64' ? 'amd64' : process.arch;

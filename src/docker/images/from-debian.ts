@@ -1,9 +1,8 @@
 import { createReadStream } from 'node:fs';
 import { pipeline, Readable } from 'node:stream';
 import { extract, pack } from 'tar-stream';
-import { buildImage } from './build-image.ts';
-import { debianDockerfile } from './debian-dockerfile.ts';
-import { whyNoRootfs, withDebianRootfs } from './debian-rootfs.ts';
+import { buildDebianImage, debianBase } from './debian-image.ts';
+import { withDebianRootfs } from './debian-rootfs.ts';
 import type { EtcdImage } from '../engine.ts';
 import { etcdImage, type ImageContext, unfinishedLabels } from './etcd-image.ts';
 import { importImage } from './import-image.ts';
@@ -19,16 +18,20 @@ export function fromDebian(context: ImageContext, suite: string): Promise<EtcdIm
 
 const packages = ['etcd-server', 'etcd-client'];
 
-async function make({ engine, announce }: ImageContext, suite: string): Promise<string> {
+function make(context: ImageContext, suite: string): Promise<string> {
+  const { engine, announce } = context;
   const labels = unfinishedLabels;
-  if (whyNoRootfs() !== undefined) {
-    const dockerfile = debianDockerfile(suite, packages);
-    return buildImage(engine, dockerfile, { labels, tag: `etcd-drill/etcd:deb-${suite}` });
-  }
-  const { architecture } = engine;
-  const rootfs = { suite, packages, variant: 'extract', architecture } as const;
-  return withDebianRootfs(rootfs, announce, (file) =>
-    importImage(engine, etcdFilesOnly(createReadStream(file)), { labels }),
+  const image = { base: debianBase(suite), packages, labels, tag: `etcd-drill/etcd:deb-${suite}` };
+  const rootfs = {
+    suite,
+    packages,
+    variant: 'extract',
+    architecture: engine.architecture,
+  } as const;
+  return buildDebianImage(context, image, () =>
+    withDebianRootfs(rootfs, announce, (file) =>
+      importImage(engine, etcdFilesOnly(createReadStream(file)), { labels }),
+    ),
   );
 }
 

@@ -42,9 +42,15 @@ export async function installPackages(
 /** The Debian mirror that this machine's apt uses, or Debian's own. */
 export async function debianMirror(): Promise<string> {
   if (!isDebianLike()) return fallbackMirror;
-  const format = ['indextargets', '--format', '$(REPO_URI)', 'Created-By: Packages'];
-  const repositories = (await runProgram('apt-get', format)).split('\n');
-  return repositories.find((uri) => /^https?:.*\/debian\/?$/.test(uri)) ?? fallbackMirror;
+  // Other vendors' addresses end in /debian too, and security updates have their own label.
+  const filters = ['Created-By: Packages', 'Origin: Debian', 'Label: Debian'];
+  const listed = await runProgram('apt-get', [
+    'indextargets',
+    '--format',
+    '$(REPO_URI)',
+    ...filters,
+  ]);
+  return listed.split('\n').find((uri) => /^https?:/.test(uri)) ?? fallbackMirror;
 }
 
 export const hasSystemd = (): boolean =>

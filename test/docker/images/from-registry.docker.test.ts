@@ -8,6 +8,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { connectEngine } from '../../../src/docker/connect-engine.ts';
 import { followProgress } from '../../../src/docker/progress.ts';
+import { buildImage } from '../../../src/docker/images/build-image.ts';
+import { buildDebianImage } from '../../../src/docker/images/debian-image.ts';
+import { ensureToolbox } from '../../../src/docker/images/ensure-toolbox.ts';
+import { runOnce } from '../../../src/docker/run-once.ts';
 import { resolveEtcdImage } from '../../../src/docker/images/resolve-etcd-image.ts';
 import { printSteps } from '../../../src/docker/setup/print-steps.ts';
 import { freePort } from '../../fixtures/free-port.ts';
@@ -31,24 +35,24 @@ afterAll(async () => {
 });
 
 test('pulls an image without a shell once, and pins its digest', async () => {
-  const digest = await push('v3.7.3', '3.7.3');
-  const image = await resolve(`registry:${repository}:v3.7.3`);
+  const digest = await push('v3.7.5', '3.7.5');
+  const image = await resolve(`registry:${repository}:v3.7.5`);
   expect(image).toEqual({
     reference: `${repository}@${digest}`,
-    version: '3.7.3',
-    source: `registry:${repository}:v3.7.3`,
+    version: '3.7.5',
+    source: `registry:${repository}:v3.7.5`,
   });
   expect(screen.join('')).toMatch(
-    new RegExp(`^ {2}Pulling ${repository}:v3\\.7\\.3 … \\d+\\.\\d s\\n$`),
+    new RegExp(`^ {2}Pulling ${repository}:v3\\.7\\.5 … \\d+\\.\\d s\\n$`),
   );
   screen.length = 0;
-  expect(await resolve(`registry:${repository}:v3.7.3`)).toEqual(image);
+  expect(await resolve(`registry:${repository}:v3.7.5`)).toEqual(image);
   expect(screen).toEqual([]);
   await remove(image.reference);
 }, 60_000);
 
 test('pulls a private image only with the credentials of `docker login`', async () => {
-  await push('private', '3.7.3');
+  await push('private', '3.7.5');
   const privatePort = await freePort();
   const password = join(folder, 'htpasswd');
   // Of "ann" with the password "pass:word".
@@ -63,7 +67,7 @@ test('pulls a private image only with the credentials of `docker login`', async 
     const login = { auths: { [`127.0.0.1:${privatePort}`]: { auth } } };
     writeFileSync(join(folder, 'config.json'), JSON.stringify(login));
     const image = await resolve(`registry:${reference}`);
-    expect(image.version).toBe('3.7.3');
+    expect(image.version).toBe('3.7.5');
     await engine.docker.getImage(reference).remove();
   } finally {
     vi.unstubAllEnvs();
@@ -71,8 +75,48 @@ test('pulls a private image only with the credentials of `docker login`', async 
   }
 }, 60_000);
 
+test('builds from a Dockerfile if a registry has the base image, with the proxy of the user', async () => {
+  const base = `${repository}:base`;
+  // This apt-get only records how it was called.
+  const apt = `printf '#!/bin/sh\\necho "$1 through $http_proxy" >>/called\\n' >/usr/bin/apt-get && chmod +x /usr/bin/apt-get`;
+  const toolbox = await ensureToolbox({ engine, announce });
+  const labels = { 'io.etcd-drill.recipe': 'test' };
+  await buildImage(engine, `FROM ${toolbox}\nRUN ${apt}\n`, { labels, tag: base });
+  await followProgress(engine, await engine.docker.getImage(base).push({ authconfig: {} }));
+  await engine.docker.getImage(base).remove();
+  const tag = `${repository}:built`;
+  vi.stubEnv('http_proxy', 'http://127.0.0.1:3128');
+  try {
+    const image = await buildDebianImage(
+      { engine, announce },
+      { base, packages: ['a'], labels, tag },
+      noMmdebstrap,
+    );
+    const { output } = await runOnce(engine, {
+      image,
+      command: ['sh', '-c', 'cat /called; echo "now: $http_proxy"'],
+    });
+    expect(output).toBe(
+      'update through http://127.0.0.1:3128\ninstall through http://127.0.0.1:3128\nnow: \n',
+    );
+  } finally {
+    vi.unstubAllEnvs();
+    for (const name of [tag, base]) await engine.docker.getImage(name).remove();
+  }
+}, 60_000);
+
+test('bootstraps an image if no registry has the base image, and names both reasons if that fails too', async () => {
+  const image = { base: `${repository}:nosuch`, packages: ['a'], labels: {}, tag: 'tools' };
+  expect(await buildDebianImage({ engine, announce }, image, async () => 'id')).toBe('id');
+  await expect(buildDebianImage({ engine, announce }, image, noMmdebstrap)).rejects.toThrow(
+    /^Cannot build tools\. Fix one of the two ways:\n {2}from \S+:nosuch: manifest for .*\n {2}with mmdebstrap: not root$/,
+  );
+});
+
+const noMmdebstrap = () => Promise.reject(new Error('not root'));
+
 test('keeps the pinned digest if the tag moves', async () => {
-  const first = await push('moving', '3.7.3');
+  const first = await push('moving', '3.7.5');
   const image = await resolve(`registry:${repository}:moving`);
   const second = await push('moving', '3.4.23');
   expect(second).not.toBe(first);
@@ -85,8 +129,8 @@ test('rejects an unknown tag and an unreachable registry', async () => {
   await expect(resolve(`registry:${repository}:nosuch`)).rejects.toThrow(
     `etcd \`registry:${repository}:nosuch\`: manifest for ${repository}:nosuch not found`,
   );
-  await expect(resolve('registry:127.0.0.1:1/etcd:v3.7.3')).rejects.toThrow(
-    'etcd `registry:127.0.0.1:1/etcd:v3.7.3`: Get "http://127.0.0.1:1/v2/": dial tcp 127.0.0.1:1: ',
+  await expect(resolve('registry:127.0.0.1:1/etcd:v3.7.5')).rejects.toThrow(
+    'etcd `registry:127.0.0.1:1/etcd:v3.7.5`: Get "http://127.0.0.1:1/v2/": dial tcp 127.0.0.1:1: ',
   );
 }, 30_000);
 
@@ -95,7 +139,7 @@ test('gives up after 10 s if the registry does not answer', async () => {
   await once(silent, 'listening');
   const { port: silentPort } = silent.address() as AddressInfo;
   try {
-    const reference = `127.0.0.1:${silentPort}/etcd:v3.7.3`;
+    const reference = `127.0.0.1:${silentPort}/etcd:v3.7.5`;
     await expect(resolve(`registry:${reference}`)).rejects.toThrow(
       `etcd \`registry:${reference}\`: no answer from the registry within 10 s`,
     );

@@ -1,0 +1,24 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { z } from 'zod';
+import { configFolder, readJson } from './docker-context.ts';
+
+const variables = { httpProxy: 'http_proxy', httpsProxy: 'https_proxy', noProxy: 'no_proxy' };
+
+const configSchema = z.object({
+  proxies: z.record(z.string(), z.record(z.string(), z.string())).default({}),
+});
+
+/**
+ * The user's proxy as build arguments: that of Docker's `config.json`, or else that of the environment. Docker keeps
+ * these arguments out of the image and its history.
+ */
+export function proxyArguments(env: NodeJS.ProcessEnv): Record<string, string> {
+  const file = join(configFolder(env), 'config.json');
+  const configured = existsSync(file) ? readJson(file, configSchema).proxies['default'] : undefined;
+  const found = Object.entries(variables).map(([field, name]) => [
+    name,
+    configured?.[field] ?? env[name] ?? env[name.toUpperCase()],
+  ]);
+  return Object.fromEntries(found.filter(([, value]) => value !== undefined));
+}
