@@ -1,6 +1,6 @@
 # Do the alerts fire, and does somebody come? On the second Tuesday of each month at ten.
 name: Does anybody notice?
-cluster: staging.yaml
+cluster: ../staging.yaml
 roles: { owner: storage-lead, coordinator: on-call, reporter: on-call-2 }
 schedule: { cron: '0 10 * * 2#2', timeZone: Europe/Berlin }
 hypothesis:

@@ -1,6 +1,6 @@
 # A disk fills up on a Friday afternoon. Needs members whose data has a file system of its own.
 name: The disk is full
-cluster: staging.yaml
+cluster: ../staging.yaml
 hypothesis:
   - { check: writes, maxGap: 5s }
 stopConditions:

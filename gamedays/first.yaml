@@ -1,7 +1,7 @@
 # A first game day, in 15 minutes: does a team notice a lost leader, and does nothing else?
 # Write staging.yaml with `drill attach … --save staging.yaml`, then `drill gameday check gamedays/first.yaml`.
 name: Lose the leader
-cluster: staging.yaml
+cluster: ../staging.yaml
 roles: { owner: storage-lead, coordinator: on-call, reporter: on-call-2 }
 hypothesis:
   - { check: writes, maxGap: 5s }

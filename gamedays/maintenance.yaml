@@ -1,6 +1,6 @@
 # Everything that a planned restart of the machines needs, under load.
 name: Planned maintenance
-cluster: staging.yaml
+cluster: ../staging.yaml
 hypothesis:
   - { check: writes, maxGap: 2s }
 stages:

@@ -1,9 +1,11 @@
-import { existsSync } from 'node:fs';
-import { dirname, resolve } from 'node:path';
+import { dirname, matchesGlob, resolve } from 'node:path';
 import { type Document, isMap, isScalar, LineCounter, parseDocument } from 'yaml';
+import { fromHome } from '../docker/home-folder.ts';
 import { DrillError, explained } from '../lib/errors.ts';
+import { fromHere } from '../lib/from-here.ts';
 import { readText } from '../lib/read-text.ts';
 import { describeIssue } from '../lib/schema-issue.ts';
+import { builtInNames } from '../run/load-scenarios.ts';
 import { condition, type Plan, planSchema, stage } from './plan.ts';
 
 /** The place of a value in a plan: `['stages', 0, 'target']`. */
@@ -15,7 +17,7 @@ export interface PlanFile {
   placeOf(fields: Fields): string;
 }
 
-/** Reads a plan; paths in it become absolute. Mistakes are reported with line and column. */
+/** Reads a plan; paths in it are relative to its file. Mistakes are reported with line and column. */
 export function readPlan(path: string): PlanFile {
   const source = explained(
     () => readText(path),
@@ -48,22 +50,27 @@ export function readPlan(path: string): PlanFile {
 
 function withPaths(plan: Plan, folder: string): Plan {
   const here = (name: string): string => resolve(folder, name);
+  const withEtcd = <T extends { etcd?: string | undefined }>(entry: T): T =>
+    entry.etcd?.startsWith('dir:')
+      ? { ...entry, etcd: `dir:${here(fromHome(entry.etcd.slice('dir:'.length)))}` }
+      : entry;
   const { cluster, backup, stages } = plan;
   return {
     ...plan,
-    cluster: typeof cluster === 'string' ? clusterAt(here(cluster), cluster) : cluster,
+    cluster: typeof cluster === 'string' ? here(cluster) : withEtcd(cluster),
     backup: backup && here(backup),
     stages: stages.map((each) => ({
-      ...each,
+      ...withEtcd(each),
+      ...(each.drill !== undefined && isPath(each.drill) && { drill: fromHere(here(each.drill)) }),
       ...(each.backup !== undefined && { backup: here(each.backup) }),
       ...(each.rehearse !== undefined && { rehearse: here(each.rehearse) }),
     })),
   };
 }
 
-/** `drill attach --save staging.yaml` writes where the user is, not beside the plan. */
-const clusterAt = (besidePlan: string, name: string): string =>
-  !existsSync(besidePlan) && existsSync(name) ? resolve(name) : besidePlan;
+/** The names of built-in drills may have a folder, too. */
+const isPath = (drill: string): boolean =>
+  /\/|\.m?[jt]s$/.test(drill) && !builtInNames().some((name) => matchesGlob(name, drill));
 
 /** Where a field begins, or else what contains it; `isKey` finds its name instead of its value. */
 function offsetOf(document: Document, fields: Fields, isKey = false): number {

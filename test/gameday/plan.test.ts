@@ -87,11 +87,28 @@ test('a place is that of the field, or of what is around it', () => {
   expect(placeOf([])).toBe(`${path}:1:1`);
 });
 
-test('the cluster file is beside the plan, or else where the user is', () => {
-  const plan = `name: x\ncluster: package.json\n${rest}stages: [{ drill: kill }]\n`;
-  expect(read(plan).plan.cluster).toBe(resolve('package.json'));
-  const beside = join(folder.path, 'package.json');
-  writeFileSync(beside, '{}');
-  expect(read(plan).plan.cluster).toBe(beside);
-  expect(read(plan.replace('package', 'none')).plan.cluster).toBe(join(folder.path, 'none.json'));
+test('paths are relative to the plan, even if they only exist in the working folder', () => {
+  const { plan } = read(`name: x
+cluster: package.json
+${rest}stages:
+  - { drill: src/scenarios/kill.ts }
+  - { drill: regression/18089 }
+  - { drill: kill }
+  - { rehearse: src, etcd: 'dir:src' }
+`);
+  expect(plan).toMatchObject({
+    cluster: join(folder.path, 'package.json'),
+    stages: [
+      { drill: join(folder.path, 'src/scenarios/kill.ts') },
+      { drill: 'regression/18089' },
+      { drill: 'kill' },
+      { rehearse: join(folder.path, 'src'), etcd: `dir:${join(folder.path, 'src')}` },
+    ],
+  });
+  const own = read(`name: x\ncluster: { etcd: 'dir:bin' }\n${rest}stages: [{ drill: kill }]\n`);
+  expect(own.plan.cluster).toMatchObject({ etcd: `dir:${join(folder.path, 'bin')}` });
+});
+
+test.for(globSync('gamedays/*.yaml'))('%s uses the cluster file of the README', (example) => {
+  expect(readPlan(example).plan.cluster).toBe(resolve('staging.yaml'));
 });
