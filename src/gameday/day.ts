@@ -37,6 +37,7 @@ export const daySchema = z.object({
         'failed',
         'inconclusive',
         'stopped',
+        'skipped',
         'cleanup-failed',
       ]),
       startedMs: ms.optional(),

@@ -1,6 +1,6 @@
 import { durationMs } from '../lib/duration.ts';
 import type { Plan, Stage } from './plan.ts';
-import { settleDrill, waitsOf } from './settle-stage.ts';
+import { breaksSomething, settleDrill, waitsOf } from './settle-stage.ts';
 import { isOwnDrill } from './try-strike.ts';
 
 /** Estimates of everything besides waiting, in ms. */
@@ -45,7 +45,7 @@ export async function backupNeededAtMs(plan: Plan): Promise<number | undefined> 
   let last: number | undefined;
   for (const [index, stage] of stages.entries()) {
     if (stage.backup === backup) break;
-    if (stage.fault ?? (stage.drill && !(await settleDrill(stage)).harmless)) last = index;
+    if (await breaksSomething(stage)) last = index;
   }
   return last === undefined ? undefined : durationOf({ ...plan, stages: stages.slice(0, last) });
 }

@@ -181,7 +181,7 @@ export function judgeDay(
   ];
   const unknown = [
     ...stages.flatMap(({ title, state }) => {
-      if (['passed', 'failed', 'cleanup-failed'].includes(state)) return [];
+      if (['passed', 'failed', 'skipped', 'cleanup-failed'].includes(state)) return [];
       return [state === 'inconclusive' ? `${title} was inconclusive` : `${title} did not end`];
     }),
     ...hypothesis.flatMap(({ title, value, doubtful = [], missing }) => [

@@ -24,6 +24,7 @@ import { conditionTitle, type Plan, slugOf, stageTitle } from './plan.ts';
 import { removePractice, startPractice } from './practice-cluster.ts';
 import { runStages } from './run-stages.ts';
 import type { Action } from './serve-day.ts';
+import { breaksSomething } from './settle-stage.ts';
 import { planOf, saveDay, writeReport } from './write-report.ts';
 
 export interface GameDayOptions {
@@ -164,6 +165,7 @@ export async function runGameDay(
       // The day has reported a Prometheus that does not answer.
       whyBlind: (condition) => whyBlind(condition).catch(() => undefined),
       lastWriteMs: () => writes.lastWriteMs(),
+      isRisky: async (stage) => !isOwn && (await breaksSomething(stage)),
       perform: (stage) => performStage(stage, place, stop.signal),
       continued() {
         next = Promise.withResolvers();

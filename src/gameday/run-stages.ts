@@ -25,7 +25,7 @@ import {
   withStop,
   withUnseenFault,
 } from './judge-day.ts';
-import type { Condition, Plan, Stage } from './plan.ts';
+import { type Condition, type Plan, type Stage, stageTitle } from './plan.ts';
 import type { ScrapeGap } from './scrape-gap.ts';
 import { unlessBlind } from './unless-blind.ts';
 import {
@@ -73,6 +73,8 @@ export interface StageContext {
   readonly whyBlind: (condition: Condition) => Promise<string | undefined>;
   /** When the cluster last acknowledged a write. */
   readonly lastWriteMs: () => number;
+  /** Whether a stage breaks something in a cluster that others use. */
+  readonly isRisky: (stage: Stage) => Promise<boolean>;
   /** Runs a stage that is not a pause. */
   readonly perform: (stage: Stage) => Promise<StageEnd>;
   /** Resolves when somebody ends a pause. */
@@ -84,7 +86,17 @@ const pauseMs = 600_000;
 
 /** Runs every stage, unless the day is stopped. The day's state says how it ended. */
 export async function runStages(given: StageContext): Promise<void> {
-  const context = notingPending(given);
+  /** The first stage that found something wrong with the cluster or its backups. */
+  let harmed: Stage | undefined;
+  const context = notingPending({
+    ...given,
+    async perform(stage) {
+      const end = await given.perform(stage);
+      // An exercise has a cluster of its own.
+      if (end.state === 'failed' && stage.exercise === undefined) harmed ??= stage;
+      return end;
+    },
+  });
   const { plan, day, stop, clock, print } = context;
   const wrong = await whyNotStart(context);
   if (wrong) {
@@ -100,6 +112,12 @@ export async function runStages(given: StageContext): Promise<void> {
     for (const [index, stage] of plan.stages.entries()) {
       const shown = day.stages[index];
       if (!shown || stop.signal.aborted) break;
+      if (harmed && (await context.isRisky(stage))) {
+        shown.state = 'skipped';
+        shown.result = `${stageTitle(harmed)} failed, so drill breaks nothing more in this cluster.`;
+        print(`${shown.title} skipped: ${shown.result}`);
+        continue;
+      }
       const during = new AbortController();
       const lapses = watchHypothesis(context, during.signal, sinceMs);
       const end = await runStage(context, stage, shown).catch((error: unknown): StageEnd => {

@@ -79,6 +79,9 @@ export async function settleDrill(stage: Stage): Promise<SettledDrill> {
   }
 }
 
+export const breaksSomething = async (stage: Stage): Promise<boolean> =>
+  stage.fault !== undefined || (stage.drill !== undefined && !(await settleDrill(stage)).harmless);
+
 /** About how long a drill waits, in ms: its durations times its repetitions. */
 export function waitsOf(
   { values = {}, durations = [] }: SettledDrill,

@@ -81,6 +81,7 @@ async function hold(
     },
     whyBlind: async ({ query }: Condition) => (query === 'typo' ? 'no series' : undefined),
     lastWriteMs: () => lastWriteMs(clock.nowMs()),
+    isRisky: async ({ fault }: Stage) => fault === 'kill',
     async perform({ backup }: Stage): Promise<StageEnd> {
       if (backup !== undefined) return { state: 'passed' };
       await clock.sleep(10_000, stop.signal);
@@ -761,4 +762,15 @@ test('a day is inconclusive if its hypothesis never had a series', async () => {
     state: 'inconclusive',
     reason: 'The hypothesis had no data: writes (no series)',
   });
+});
+
+test.for([
+  [{ drill: 'kill' }, { fault: 'kill' }, 'skipped'],
+  [{ rehearse: 'x' }, { fault: 'kill' }, 'skipped'],
+  [{ drill: 'kill' }, { backup: 'x' }, 'passed'],
+  [{ exercise: 'x' }, { fault: 'kill' }, 'failed'],
+] as const)('after %j has failed, %j is %s', async ([first, next, state]) => {
+  const failed = { state: 'failed' } as const;
+  const { day } = await hold(() => holds, failed, undefined, first, undefined, undefined, next);
+  expect(day).toMatchObject({ state: 'failed', stages: [failed, { state }] });
 });
