@@ -143,10 +143,10 @@ export function followUps({
   const times = ({ length }: readonly unknown[]): string =>
     length === 1 ? 'once' : `${length} times`;
   const isOver = state !== 'running' && state !== 'not-started';
-  /** People note what they saw until the next stage with an expectation begins. */
+  /** People note what they saw from the fault until the next stage with an expectation begins. */
   const isUnseen = (stage: Day['stages'][number], index: number): boolean => {
     const next = stages.slice(index + 1).find(({ expected }) => expected !== undefined);
-    const [fromMs = 0, toMs = Infinity] = [stage.startedMs, next?.startedMs];
+    const [fromMs = 0, toMs = Infinity] = [stage.injectedMs ?? stage.startedMs, next?.startedMs];
     return notes.every(({ t }) => t < fromMs || t > toMs);
   };
   return [

@@ -45,6 +45,7 @@ export interface Place extends Identity {
   readonly nowMs: () => number;
   /** Tells people what is wrong beside the stage. */
   readonly note: (notice: string) => void;
+  readonly print: (line: string) => void;
 }
 
 /** For everything in a drill besides waiting. */
@@ -86,6 +87,7 @@ export async function performStage(
   const events: JournalEvent[] = [];
   const end = await runCell(words, process.env, stop, (event, agoMs) => {
     if (!dayMs.has(event.t)) dayMs.set(event.t, place.nowMs() - agoMs);
+    if (isInjection(event) && !events.some(isInjection)) place.print(faultBegins(stage));
     events.push(event);
   });
   const run = recordedRun(events, emptyHistory);
@@ -123,6 +125,13 @@ export async function performStage(
     ...injected,
   };
 }
+
+const isInjection = ({ type }: JournalEvent): boolean => type === 'fault.injecting';
+
+const faultBegins = ({ expect }: Stage): string =>
+  expect === undefined
+    ? '  the fault begins now'
+    : `  the fault begins now: note whether this happens: ${expect}`;
 
 /** From the first fault to the next one that began after its end. */
 function untilNextFaultMs([first, ...others]: readonly Fault[]): number | undefined {

@@ -138,6 +138,7 @@ export async function runGameDay(
       folder,
       nowMs,
       note,
+      print,
     };
     const sightings: Sightings = new Map();
     await runStages({

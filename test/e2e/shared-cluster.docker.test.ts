@@ -181,6 +181,7 @@ async function endsBy(way: string): Promise<void> {
   const { exitCode, stdout, stderr } = await day.ended;
   if (way === 'a dead runner') return;
   expect(exitCode, stdout + stderr).toBe(1);
+  expect(stdout).toContain('the fault begins now: note whether this happens: Nothing');
   expect(stdout).toMatch(hasNoData ? /STOPPED: Stop condition: no alert Down/ : /STOPPED: /);
   const folderName = readdirSync(output).find((name) => name !== '.gitignore') ?? '';
   const report = readFileSync(join(output, folderName, 'report.html'), 'utf8');

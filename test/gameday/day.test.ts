@@ -209,3 +209,13 @@ test('there is no time until recovered beside a doubtful break', () => {
   expect(reactions(withDoubt(21_000, 50_000))).toEqual({ 'Time until noticed': 5000 });
   expect(reactions(withDoubt(1000, 2000))).toEqual(reactions(day));
 });
+
+test.for([
+  [14_000, 1],
+  [16_000, 0],
+] as const)('with a fault at 15 s, a note at %d ms leaves %d expectations open', ([t, open]) => {
+  const stage = { title: 'x', state: 'passed', expected: 'A page', startedMs: 10_000 } as const;
+  const stages = [{ ...stage, injectedMs: 15_000 }];
+  const notes = [{ t, kind: 'noticed', text: 'Paged' } as const];
+  expect(followUps({ ...day, stages, notes, hypothesis: [] })).toHaveLength(open);
+});

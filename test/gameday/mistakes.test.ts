@@ -110,7 +110,7 @@ test("the day names an etcd setting of a user's drill, whose steps may use the p
   expect(await findMistakes(plan({ stages: [stage] }))).toEqual([]);
   const note = vi.fn<Place['note']>();
   const place = { ...identityOf([]), cluster: 'c.yaml', isOwn: true, backup: false } as const;
-  await wordsOf(stage, { ...place, folder: folder.path, nowMs: () => 0, note });
+  await wordsOf(stage, { ...place, folder: folder.path, nowMs: () => 0, print() {}, note });
   expect(note.mock.calls).toEqual([
     [expect.stringContaining('`preVote=off` does not change the settings of etcd')],
   ]);

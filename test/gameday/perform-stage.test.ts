@@ -117,7 +117,16 @@ function placeIn(folder: string): Place {
   const members = [1, 2, 3, 4, 5].map((port) => ({ endpoint: `127.0.0.1:${port}` }));
   writeFileSync(cluster, JSON.stringify({ members }));
   const identity = { clusterId: 'own', revision: 100, askedMs: Date.now(), targets: [] };
-  return { cluster, ...identity, isOwn: false, backup: false, folder, nowMs: () => 0, note() {} };
+  return {
+    cluster,
+    ...identity,
+    isOwn: false,
+    backup: false,
+    folder,
+    nowMs: () => 0,
+    note() {},
+    print() {},
+  };
 }
 
 test.for<[Stage, string]>([
