@@ -10,12 +10,17 @@ import { cronLine, onCalendar } from './timer.ts';
 export interface Job {
   readonly words: readonly string[];
   readonly folder: string;
+  /** Schedulers do not read the profile in which nvm and its likes add Node to PATH. */
+  readonly nodeFolder: string;
 }
+
+/** The default of systemd, to which a unit cannot add. */
+const systemPath = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 
 /** Files for teams that have a scheduler. */
 export function timerFiles(
   { name, schedule, notify }: Plan,
-  { words, folder }: Job,
+  { words, folder, nodeFolder }: Job,
   as: 'systemd' | 'cron',
   // `TZ` hides the zone of the machine, which cron uses.
   localZone = process.env['TZ'] === undefined ? zoneNamed() : '',
@@ -30,7 +35,7 @@ export function timerFiles(
   const timeZone = zoneNamed(schedule.timeZone);
   const needs = [...new Set(notify.flatMap(({ webhook }) => variablesIn(webhook)))].join(' and ');
   if (as === 'cron') {
-    const command = `cd ${quoted(folder)} && ${words.map(quoted).join(' ')}`;
+    const command = `cd ${quoted(folder)} && PATH=${quoted(nodeFolder)}:"$PATH" ${words.map(quoted).join(' ')}`;
     const note = needs && `# Define ${needs} above this line.\n`;
     return `${note}${cronLine(cron, timeZone, command, localZone)}`;
   }
@@ -44,6 +49,7 @@ ${description}
 [Service]
 Type=oneshot
 WorkingDirectory=${specifier(folder)}
+Environment=${word(`PATH=${nodeFolder}:${systemPath}`, 0)}
 ${needs && `# Define ${needs} in this file.\nEnvironmentFile=/etc/drill.env\n`}ExecStart=${words.map(word).join(' ')}
 
 # /etc/systemd/system/${unit}.timer

@@ -1,5 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { Cron } from 'croner';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { programWords } from '../../src/cli/gameday/schedule.ts';
@@ -80,6 +81,7 @@ test('cron asks for the time in the zone of the plan, if the machine has another
 const job = {
   words: ['/my clone/drill', 'gameday', 'run', '/100% $sure/a.yaml'],
   folder: '/100% it',
+  nodeFolder: '/my nvm/bin',
 };
 const plan = (name: string) =>
   planSchema.parse({
@@ -97,8 +99,9 @@ test('paths and names of every kind are safe in units and crontabs', () => {
   expect(unit).toContain('WorkingDirectory=/100%% it\n');
   expect(unit).toContain('Description=Game day: A␊[Service]␊User=x\n');
   expect(unit).toContain('EnvironmentFile=');
+  expect(unit).toContain('Environment="PATH=/my nvm/bin:/usr/local/sbin:');
   expect(timerFiles(plan('A'), job, 'cron', 'UTC')).toBe(
-    "# Define SLACK above this line.\n0 10 * * 2 cd '/100\\% it' && '/my clone/drill' gameday run '/100\\% $sure/a.yaml'",
+    "# Define SLACK above this line.\n0 10 * * 2 cd '/100\\% it' && PATH='/my nvm/bin':\"$PATH\" '/my clone/drill' gameday run '/100\\% $sure/a.yaml'",
   );
 });
 
@@ -161,4 +164,14 @@ test.for([
   ['/usr/bin/drill', ['/usr/bin/node', '/usr/bin/drill']],
 ] as const)('a timer starts %s as %j', ([script, words]) => {
   expect(programWords(['/usr/bin/node', script])).toEqual(words);
+});
+
+test('the line for cron finds this Node without a profile', () => {
+  const words = ['node', '--print', 'process.execPath'];
+  const node = { words, folder: '/', nodeFolder: dirname(process.execPath) };
+  const [, command = ''] = timerFiles(plan('A'), node, 'cron', 'UTC').split('0 10 * * 2 ');
+  const env = { PATH: '/usr/bin:/bin' };
+  expect(execFileSync('/bin/sh', ['-c', command], { env, encoding: 'utf8' }).trim()).toBe(
+    process.execPath,
+  );
 });

@@ -1,4 +1,4 @@
-import { resolve } from 'node:path';
+import { dirname, resolve } from 'node:path';
 import { readPlan } from '../../gameday/read-plan.ts';
 import { timerFiles } from '../../gameday/timer-files.ts';
 import { command } from '../command.ts';
@@ -23,7 +23,7 @@ export default command({
       '--output',
       resolve('reports'),
     ];
-    const job = { words, folder: process.cwd() };
+    const job = { words, folder: process.cwd(), nodeFolder: dirname(process.execPath) };
     process.stdout.write(`${timerFiles(readPlan(plan).plan, job, as)}\n`);
   },
 });
