@@ -1,4 +1,6 @@
-import { fetchWithLogin } from '../lib/fetch-with-login.ts';
+import http, { type IncomingMessage } from 'node:http';
+import https from 'node:https';
+import { splitLogin } from '../lib/fetch-with-login.ts';
 import { visible } from '../lib/format.ts';
 import type { Plan } from './plan.ts';
 
@@ -39,8 +41,8 @@ async function send(
   try {
     const url = new URL(webhook.replaceAll(variable, (_, name: string) => env[name] ?? ''));
     const body = JSON.stringify({ text: plainText(text) });
-    const { ok, status } = await post(url, body, AbortSignal.timeout(withinMs));
-    if (ok) return undefined;
+    const status = await post(url, { body, env, signal: AbortSignal.timeout(withinMs) });
+    if (status < 300) return undefined;
     const advice =
       status < 400 ? ', a redirect that may drop the message: use the final address' : '';
     return `${receiverName(webhook)} answers ${status}${advice}`;
@@ -50,22 +52,35 @@ async function send(
   }
 }
 
-/** Follows only the redirects that repeat a POST. `fetch` follows the others with a GET, for example to a login page. */
-async function post(url: URL, body: string, signal: AbortSignal, redirects = 5): Promise<Response> {
-  const headers = { 'content-type': 'application/json' };
-  const response = await fetchWithLogin(url, {
-    method: 'POST',
-    headers,
-    body,
-    signal,
-    redirect: 'manual',
-  });
-  const location = response.headers.get('location');
-  if (![307, 308].includes(response.status) || location === null || redirects === 0)
-    return response;
-  const next = new URL(location, url);
+interface Message {
+  readonly body: string;
+  /** May name a proxy. */
+  readonly env: NodeJS.ProcessEnv;
+  readonly signal: AbortSignal;
+}
+
+/** Returns the status. Follows only the redirects that repeat a POST: the others lead to a login page, for example. */
+async function post(url: URL, message: Message, redirects = 5): Promise<number> {
+  const { statusCode = 500, headers } = await postOnce(url, message);
+  if (![307, 308].includes(statusCode) || headers.location === undefined || redirects === 0)
+    return statusCode;
+  const next = new URL(headers.location, url);
   if (next.origin === url.origin) [next.username, next.password] = [url.username, url.password];
-  return post(next, body, signal, redirects - 1);
+  return post(next, message, redirects - 1);
+}
+
+/** `fetch` can only use a proxy for the whole process, which would include Prometheus and the page of the day. */
+function postOnce(address: URL, { body, env, signal }: Message): Promise<IncomingMessage> {
+  const { url, login } = splitLogin(address);
+  const { Agent, request } = url.protocol === 'https:' ? https : http;
+  // The signal does not end the wait for a proxy.
+  const agent = new Agent({ proxyEnv: env, timeout: withinMs });
+  const headers = { 'content-type': 'application/json', ...login };
+  return new Promise((resolve, reject) => {
+    request(url, { method: 'POST', agent, headers, signal }, (answer) => resolve(answer.destroy()))
+      .on('error', reject)
+      .end(body);
+  });
 }
 
 /** Slack and its likes would read `<!channel>` as a call to everybody. */

@@ -1,7 +1,12 @@
+import { once } from 'node:events';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
-import type { AddressInfo } from 'node:net';
+import { createServer as createSecureServer } from 'node:https';
+import { type AddressInfo, connect, type Server } from 'node:net';
+import { pipeline } from 'node:stream';
 import { text } from 'node:stream/consumers';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { getCACertificates, setDefaultCACertificates } from 'node:tls';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { createAuthority } from '../../src/cluster/pods/authority.ts';
 import { notify } from '../../src/gameday/notify.ts';
 import { type Plan, planSchema } from '../../src/gameday/plan.ts';
 
@@ -78,4 +83,33 @@ test.each([
   ['ann:p%40ss', '307/login'],
 ])('logs in as %s at /%s', async (login, path) => {
   expect(await notify(plan(`http://${login}@${host}/${path}`), 'stop', 'x', {})).toEqual([]);
+});
+
+async function portOf(own: Server): Promise<number> {
+  await once(own.listen(0, '127.0.0.1'), 'listening');
+  return (own.address() as AddressInfo).port;
+}
+
+test.for([
+  [{}, 1],
+  [{ NO_PROXY: '127.0.0.1' }, 0],
+] as const)('with HTTPS_PROXY and %j, the proxy opens %d tunnels', async ([more, count]) => {
+  const authority = await createAuthority('test');
+  const trusted = getCACertificates();
+  onTestFinished(() => setDefaultCACertificates(trusted));
+  setDefaultCACertificates([authority.ca]);
+  const tls = await authority.issue({ commonName: 'chat', hosts: ['127.0.0.1'], usage: 'server' });
+  await using chat = createSecureServer(tls, (request, answer) => void receive(request, answer));
+  const port = await portOf(chat);
+  const tunnels: unknown[] = [];
+  await using proxy = createServer().on('connect', ({ url }, client) => {
+    tunnels.push(url);
+    client.write('HTTP/1.1 200 OK\r\n\r\n');
+    pipeline(client, connect(port, '127.0.0.1'), client, () => undefined);
+  });
+  const env = { HTTPS_PROXY: `http://127.0.0.1:${await portOf(proxy)}`, ...more };
+  received.length = 0;
+  expect(await notify(plan(`https://127.0.0.1:${port}/ok`), 'stop', 'x', env)).toEqual([]);
+  expect(received).toEqual([{ text: 'x' }]);
+  expect(tunnels).toEqual(Array.from({ length: count }, () => `127.0.0.1:${port}`));
 });
