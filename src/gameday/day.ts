@@ -20,6 +20,8 @@ export const daySchema = z.object({
   state: z.enum(['running', 'passed', 'failed', 'inconclusive', 'stopped', 'not-started']),
   /** Why it did not pass. */
   reason: z.string().optional(),
+  /** Why it ended early. A day that had failed by then stays failed. */
+  stoppedBy: z.string().optional(),
   /** What to do about the cluster of the day, if it could not be removed. */
   left: z.string().optional(),
   endedMs: ms.optional(),
@@ -138,6 +140,7 @@ export function followUps({
   notices,
   state,
   reason,
+  stoppedBy = state === 'stopped' ? reason : undefined,
   left,
 }: Day): string[] {
   const times = ({ length }: readonly unknown[]): string =>
@@ -151,7 +154,6 @@ export function followUps({
   };
   return [
     ...(left === undefined ? [] : [left]),
-    ...(state === 'stopped' && reason ? [`The day was stopped: ${reason}`] : []),
     ...notices,
     ...stages.flatMap((stage, index) => {
       const { title, state: end, result, expected, startedMs } = stage;
@@ -167,6 +169,7 @@ export function followUps({
       ...(doubtful.length === 0 ? [] : [`Did not hold ${times(doubtful)}, ${byGap}: ${title}`]),
       ...(missing.length === 0 ? [] : [`Had no data ${times(missing)}: ${title}`]),
     ]),
+    ...(stoppedBy === undefined ? [] : [`The day was stopped: ${stoppedBy}`]),
     ...notes.flatMap(({ kind, text }) => (kind === 'question' ? [`Answer: ${text}`] : [])),
   ];
 }

@@ -168,10 +168,8 @@ export const leftBy = ({ title }: Stage): string =>
 export function judgeDay(
   { stages, hypothesis }: Pick<Day, 'stages' | 'hypothesis'>,
   stoppedBy: string | undefined,
-): Pick<Day, 'state' | 'reason'> {
+): Pick<Day, 'state' | 'reason' | 'stoppedBy'> {
   const left = stages.filter(({ state }) => state === 'cleanup-failed').map(leftBy);
-  if (stoppedBy !== undefined)
-    return { state: 'stopped', reason: [...new Set([stoppedBy, ...left])].join('; ') };
   const failures = [
     ...left,
     ...stages.flatMap(({ title, state }) => (state === 'failed' ? [`${title} failed`] : [])),
@@ -179,6 +177,10 @@ export function judgeDay(
       broken.length === 0 ? [] : [`the hypothesis did not hold: ${title}`],
     ),
   ];
+  if (stoppedBy !== undefined) {
+    const reason = sentenceCase([...new Set([...failures, stoppedBy])].join('; '));
+    return { state: failures.length > 0 ? 'failed' : 'stopped', reason, stoppedBy };
+  }
   const unknown = [
     ...stages.flatMap(({ title, state }) => {
       if (['passed', 'failed', 'skipped', 'cleanup-failed'].includes(state)) return [];

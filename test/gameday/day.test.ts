@@ -124,7 +124,7 @@ test('what drill did not see is left to do, too', () => {
     hypothesis: day.hypothesis.map((one) => ({ ...one, broken: [], missing: one.broken })),
     notes: day.notes.slice(0, 2),
   };
-  expect(followUps({ ...unseen, state: 'stopped', reason: 'Ctrl-C' })[0]).toBe(
+  expect(followUps({ ...unseen, state: 'stopped', reason: 'Ctrl-C' }).at(-1)).toBe(
     'The day was stopped: Ctrl-C',
   );
   expect(followUps(unseen)).toEqual([

@@ -104,12 +104,17 @@ test.for([
 ] as const)('%j is %j', ([{ stages, hypothesis }, end]) => {
   const day = { stages: [...stages], hypothesis: hypothesis.map((one) => structuredClone(one)) };
   expect(judgeDay(day as Day, undefined)).toEqual(end);
-  expect(judgeDay(day as Day, 'Ctrl-C')).toEqual({ state: 'stopped', reason: 'Ctrl-C' });
+  // A failure comes before the stop.
+  expect(judgeDay(day as Day, 'Ctrl-C')).toMatchObject(
+    end.state === 'failed'
+      ? { state: 'failed', reason: `${end.reason}; Ctrl-C` }
+      : { state: 'stopped', reason: 'Ctrl-C' },
+  );
 });
 
 test('a day that somebody stopped says that a fault is left', () => {
   expect(judgeDay({ stages: [stage('cleanup-failed')], hypothesis: [] }, 'Ctrl-C').reason).toBe(
-    'Ctrl-C; Drill kill: something could not be reverted or removed',
+    'Drill kill: something could not be reverted or removed; Ctrl-C',
   );
 });
 

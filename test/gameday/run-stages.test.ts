@@ -260,7 +260,7 @@ test.for<[Stage, Reading, Day['state']]>([
 test('a fault that could not be reverted ends the day', async () => {
   const { day } = await hold(() => holds, { state: 'cleanup-failed' });
   expect(day).toMatchObject({
-    state: 'stopped',
+    state: 'failed',
     reason: 'Fault stop: something could not be reverted or removed',
     stages: [{ state: 'cleanup-failed' }, { state: 'planned' }],
   });
