@@ -199,14 +199,16 @@ export async function runGameDay(
 }
 
 /** Plans for different clusters may have one name and one schedule. */
-function newFolder({ name }: Plan, output: string): { folder: string; startedAt: string } {
+function newFolder({ name, cluster }: Plan, output: string): { folder: string; startedAt: string } {
+  // The logs of an external cluster may contain its keys.
+  const mode = typeof cluster === 'string' ? 0o700 : 0o777;
   for (let nth = 1; ; nth += 1) {
     // `merge` tells days apart by their name and start.
     const startedAt = new Date(Date.now() + nth - 1).toISOString();
     const time = startedAt.replaceAll(/[-:]|\.\d+Z/g, '');
     const folder = join(output, `gameday-${slugOf(name)}-${time}${nth > 1 ? `_${nth}` : ''}`);
     // Only one of two processes creates the folder.
-    if (mkdirSync(folder, { recursive: true }) === undefined) continue;
+    if (mkdirSync(folder, { recursive: true, mode }) === undefined) continue;
     mkdirSync(join(folder, 'stages'));
     return { folder, startedAt };
   }

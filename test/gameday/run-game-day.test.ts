@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
@@ -117,4 +117,11 @@ test.for([
   interrupt.abort(new Error(`interrupted by ${signal}`));
   await day;
   expect(lines).toContain(`${reason}: reverting faults …`);
+});
+
+test('only its user can open the folder of a day on an external cluster', async () => {
+  using folder = temporaryFolder();
+  await run({ cluster: join(folder.path, 'a.yaml') }, folder.path);
+  const [name = ''] = readdirSync(folder.path);
+  expect(statSync(join(folder.path, name)).mode & 0o777).toBe(0o700);
 });
