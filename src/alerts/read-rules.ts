@@ -221,13 +221,19 @@ function groupsIn(content: Content, path: string): Groups {
       `${path}: Prometheus refuses the key \`${unknown}\` beside \`groups\`. Indent or remove it.`,
     );
   const parsed = groups.safeParse(withoutEmpty(holder.groups ?? []));
-  if (parsed.success) return parsed.data;
+  if (parsed.success) return parsed.data.map(withoutThanos);
   const [issue] = parsed.error.issues;
   throw new DrillError(
     `${path}: Prometheus refuses ${['groups', ...(issue?.path ?? [])].join('.')}: ${issue?.message}.`,
     undefined,
     parsed.error,
   );
+}
+
+/** The operator passes this field only to Thanos: Prometheus refuses it. */
+function withoutThanos(group: Groups[number]): Groups[number] {
+  const { partial_response_strategy: _, ...others } = group;
+  return others;
 }
 
 /** For Prometheus, a key without a value is not there. */

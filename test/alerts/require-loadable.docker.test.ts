@@ -23,6 +23,15 @@ test('Prometheus gets its own file as it is, but not one for another tool', asyn
   await expect(load(`namespace: a\n${groupsWith('expr: up == 0')}`)).resolves.toBeUndefined();
 });
 
+test('a PrometheusRule may have the `partial_response_strategy` of Thanos, but a rule file may not', async () => {
+  const groups = groupsWith('expr: up == 0').replace(
+    'rules:',
+    'partial_response_strategy: warn, $&',
+  );
+  await expect(load(`kind: PrometheusRule\nspec: { ${groups} }`)).resolves.toBeUndefined();
+  await expect(load(groups)).rejects.toThrow('field partial_response_strategy not found');
+});
+
 // Only some releases of Prometheus take the name of an alias for the query.
 test('refuses a file in which Prometheus finds another query', () =>
   expect(
