@@ -42,7 +42,7 @@ export async function findResult(
     const [started] = eventsOf(result.journal, 'run.started');
     if (etcd !== '' && !(started && ranWith(started, etcd))) continue;
     if (started && test.set?.some((setting) => differs(started, setting))) continue;
-    // With `--only`, a run evaluates all rules, but lasts only as long as the chosen ones need.
+    // A run lasts only as long as the rules need that were chosen then.
     if (test.lasts && Number(started?.parameters[test.lasts]) < holdMs(test, rules)) continue;
     const recorded = own.map((rule) => recordedTest(result, rule));
     const [, waited = '0s'] = /--clear-within[ =](\S+)/.exec(started?.command ?? '') ?? [];

@@ -3,6 +3,7 @@ import { parseAllDocuments } from 'yaml';
 import { z } from 'zod';
 import { durationMs } from '../lib/duration.ts';
 import { DrillError, explained, messageOf } from '../lib/errors.ts';
+import { nearest } from '../lib/parameters.ts';
 import { textOf } from '../lib/read-text.ts';
 import { syntaxError } from './promql.ts';
 import { expanded } from './recording-rule.ts';
@@ -40,6 +41,7 @@ export interface RuleFile {
   readonly path: string;
   /** The groups, unchanged, as a rule file of Prometheus. */
   readonly groups: readonly object[];
+  /** The alerts to test. */
   readonly alerts: readonly FileRule[];
   /** The file, if Prometheus gets it as it is, and not from another tool. */
   readonly original?: Buffer;
@@ -87,8 +89,8 @@ const isTemplate = (source: string): boolean =>
 /** Generated rule files use one anchor in hundreds of rules. */
 const maxAliasCount = 10_000;
 
-/** Reads a file with alert rules; mistakes name the rule. */
-export function readRules(path: string): RuleFile {
+/** Reads a file with alert rules; mistakes name the rule. `only` chooses alerts by name. */
+export function readRules(path: string, only: readonly string[] = []): RuleFile {
   const original = explained(
     () => readFileSync(path),
     (reason) => `Cannot read ${path}: ${reason}.`,
@@ -106,7 +108,7 @@ export function readRules(path: string): RuleFile {
           recordedElsewhere: recordedIn(all.filter((other) => other.name !== name)),
         },
   );
-  const alerts = all.flatMap(({ name: group, labels: ofGroup, limit, rules }) =>
+  const everyAlert = all.flatMap(({ name: group, labels: ofGroup, limit, rules }) =>
     rules
       .filter(({ alert }) => alert !== undefined)
       .map((one, index): FileRule => {
@@ -143,7 +145,8 @@ export function readRules(path: string): RuleFile {
         };
       }),
   );
-  if (alerts.length === 0) throw new DrillError(`${path} has no alerts, only other rules.`);
+  if (everyAlert.length === 0) throw new DrillError(`${path} has no alerts, only other rules.`);
+  const alerts = chosen(everyAlert, only);
   const inFile = unmatchedLabels(alerts.map(({ expr }) => expr));
   return {
     path,
@@ -154,6 +157,16 @@ export function readRules(path: string): RuleFile {
       unfit: alert.isDelayed ? delayed : whyUnfit(alert.expr, inFile),
     })),
   };
+}
+
+function chosen(all: readonly FileRule[], names: readonly string[]): readonly FileRule[] {
+  const known = all.map(({ name }) => name);
+  const unknown = names.find((name) => !known.includes(name));
+  if (unknown !== undefined)
+    throw new DrillError(
+      `There is no alert \`${unknown}\`: did you mean \`${nearest(unknown, known)}\`?`,
+    );
+  return names.length === 0 ? all : all.filter(({ name }) => names.includes(name));
 }
 
 const delayed =

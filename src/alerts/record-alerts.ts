@@ -67,9 +67,10 @@ export async function recordAlerts(
     note('alert-rule', { rule: `${group}#${index}`, ...rule, keepsMs });
 
   const startedMs = journal.nowMs();
+  const chosen = new Set(rules.alerts.map(({ group, index }) => `${group}#${index}`));
   const watches = [...servers].map(([setup, server]) => {
     let loaded = names.join();
-    return watchAlerts(setup, server.url, note, async () => {
+    return watchAlerts(setup, server.url, chosen, note, async () => {
       const current = [...targets.keys()].join();
       if (current !== loaded) await server.load(configOf(setup), rules.groups);
       loaded = current;
@@ -127,8 +128,14 @@ interface Watch {
   stop(): Promise<void>;
 }
 
-/** Records each change of each alert. `follow` tells Prometheus about members that joined or left. */
-function watchAlerts(setup: Setup, url: string, note: Note, follow: () => Promise<void>): Watch {
+/** Records each change of the `chosen` rules. `follow` tells Prometheus about members that joined or left. */
+function watchAlerts(
+  setup: Setup,
+  url: string,
+  chosen: ReadonlySet<string>,
+  note: Note,
+  follow: () => Promise<void>,
+): Watch {
   const stopping = new AbortController();
   let known = new Map<string, { rule: string; series: string; state: string }>();
   let problem: string | undefined;
@@ -138,7 +145,8 @@ function watchAlerts(setup: Setup, url: string, note: Note, follow: () => Promis
   const firstUntilMs = performance.now() + 2 * everySeconds * 1000;
   const look = async (): Promise<void> => {
     const current: typeof known = new Map();
-    const rules = (await alertRules(url, patientMs)) ?? [];
+    const loaded = (await alertRules(url, patientMs)) ?? [];
+    const rules = loaded.filter(({ group, index }) => chosen.has(`${group}#${index}`));
     for (const { group, index, active } of rules) {
       const rule = `${group}#${index}`;
       for (const { state, labels, annotations, value } of active) {

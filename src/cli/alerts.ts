@@ -13,7 +13,6 @@ import { recordedTest } from '../alerts/recorded-test.ts';
 import { allSettled } from '../lib/all-settled.ts';
 import { durationText, formatDuration } from '../lib/duration.ts';
 import { DrillError, exitCode, gravestCode } from '../lib/errors.ts';
-import { nearest } from '../lib/parameters.ts';
 import { defaultReporterFlags } from '../report/formats/create.ts';
 import { runCell } from '../run/run-cell.ts';
 import { alertsPlan } from './alerts-plan.ts';
@@ -52,8 +51,8 @@ export default command({
     4: 'A run could not remove a fault or container',
   },
   run: async (flags) => {
-    const file = readRules(flags.file);
-    const rules = chosen(file.alerts, flags.only);
+    const file = readRules(flags.file, flags.only);
+    const rules = file.alerts;
     const tests = alertTests.filter((test) => rules.some((rule) => testsFor(rule).includes(test)));
     const folder =
       flags.resume === undefined
@@ -91,7 +90,7 @@ export default command({
 
 type TestFlags = Pick<
   FlagValues<typeof alertsFlags>,
-  'file' | 'etcd' | 'prometheus' | 'clear-within' | 'workers'
+  'file' | 'only' | 'etcd' | 'prometheus' | 'clear-within' | 'workers'
 >;
 
 /** Runs mostly wait. With more of them than processors, healthy clusters would look slow. */
@@ -148,16 +147,6 @@ async function runAll(
   return interrupt.aborted ? [...codes, exitCode.interrupted] : codes;
 }
 
-function chosen(all: readonly FileRule[], names: readonly string[]): readonly FileRule[] {
-  const known = all.map(({ name }) => name);
-  const unknown = names.find((name) => !known.includes(name));
-  if (unknown !== undefined)
-    throw new DrillError(
-      `There is no alert \`${unknown}\`: did you mean \`${nearest(unknown, known)}\`?`,
-    );
-  return names.length === 0 ? all : all.filter(({ name }) => names.includes(name));
-}
-
 /** The fault, everything around it, and the range of the rules that it moves, until they clear. */
 function expectedMs(test: AlertTest, rules: readonly FileRule[]): number {
   const moved = test.moves ? rules.filter((rule) => testsFor(rule).includes(test)) : [];
@@ -190,6 +179,7 @@ function wordsFor(
     ...defaultReporterFlags(process.env),
     '--alerts',
     flags.file,
+    ...flags.only.flatMap((name) => ['--only-alert', name]),
     '--timeout',
     '24h',
     '--output',

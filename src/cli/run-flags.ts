@@ -38,6 +38,7 @@ export const prometheusFlags = {
 
 const alertFlags = {
   alerts: flag.text('FILE', 'Evaluate these alert rules, and show when they fired'),
+  'only-alert': flag.list('NAME', 'Show and wait for only the rules of this name'),
   ...prometheusFlags,
 } as const satisfies FlagTable;
 

@@ -95,7 +95,8 @@ async function runOne(
   const scenarioSha256 =
     cell.source !== cell.drill && (await contentDigest(withImports(cell.source)));
   const announce = printSteps(process.stderr);
-  const rules = flags.alerts === undefined ? undefined : readRules(flags.alerts);
+  const rules =
+    flags.alerts === undefined ? undefined : readRules(flags.alerts, flags['only-alert']);
   const {
     engine,
     toolbox,

@@ -45,14 +45,14 @@ test.for(['max_over_time(up[10m]) == 0', 'sum(changes(up[10m])) > 0'])(
 );
 
 /** Tests a rule with this script in place of each run. */
-function alertsWith(script: string) {
+function alertsWith(script: string, ...words: string[]) {
   const program = join(folder, 'run.cjs');
   writeFileSync(program, script);
   const { argv } = process;
   process.argv = argv.with(1, program);
   onTestFinished(() => void (process.argv = argv));
   writeFileSync(file, 'groups: [{ name: a, rules: [{ alert: Down, expr: up == 0 }] }]');
-  return drillHere(['alerts', file, '--output', folder, '--workers', '1']);
+  return drillHere(['alerts', file, '--output', folder, '--workers', '1', ...words]);
 }
 
 test('says what a run has left behind', async () => {
@@ -67,6 +67,11 @@ test('`drill.config.ts` changes neither the size of a test nor its result file',
   const { stderr } = await alertsWith("console.log(process.argv.join(' '));");
   expect(stderr).toContain('--members 3');
   expect(stderr).toContain('--reporter json');
+});
+
+test('each run is told which rules were chosen', async () => {
+  const { stderr } = await alertsWith("console.log(process.argv.join(' '));", '--only', 'Down');
+  expect(stderr).toContain('--only-alert Down');
 });
 
 test('passes on why a run could not start', async () => {

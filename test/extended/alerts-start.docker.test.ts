@@ -55,6 +55,50 @@ test('no rule is evaluated before Prometheus has scraped every member', async ()
   await recording.cleared(Infinity);
 });
 
+test('a run waits only for the chosen rules to clear', async () => {
+  using folder = temporaryFolder();
+  const file = join(folder.path, 'rules.yaml');
+  writeFileSync(
+    file,
+    `groups:
+- name: etcd
+  interval: 1s
+  rules:
+  - { alert: Slow, expr: 'min_over_time(etcd_server_has_leader[1h]) == 0' }
+  - { alert: NoLeader, expr: etcd_server_has_leader == 0 }
+`,
+  );
+  const engine = await connectEngine({ env: process.env });
+  let hasLeader = 1;
+  await using member = createServer((_, response) =>
+    response.end(`etcd_server_has_leader ${hasLeader}\n`),
+  ).listen(0, '127.0.0.1');
+  await once(member, 'listening');
+  const changes: string[] = [];
+  const write = (event: JournalEvent): void => {
+    if (event.type === 'observation' && event.name === 'alert')
+      changes.push([event.data['rule'], event.data['state']].join(' '));
+  };
+  await using recording = await recordAlerts(
+    {
+      rules: readRules(file, ['NoLeader']),
+      prometheus: await findPrometheus(engine, (_, task) => task()),
+      clearWithinMs: 0,
+    },
+    new Map([['m1', { address: `127.0.0.1:${(member.address() as AddressInfo).port}` }]]),
+    folder.path,
+    { nowMs: () => performance.now(), write },
+    new AbortController().signal,
+  );
+  // An alert that fires from the start is never waited for.
+  await sleep(30_000, new AbortController().signal);
+  hasLeader = 0;
+  await until('an alert in each setup', 60_000, () => changes.length >= 2 || undefined);
+  hasLeader = 1;
+  await recording.cleared(3_600_000);
+  expect(changes).toEqual(['etcd#1 firing', 'etcd#1 firing', 'etcd#1 inactive', 'etcd#1 inactive']);
+}, 240_000);
+
 test('an alert fires for a member that joined, and clears when it has left', async () => {
   using folder = temporaryFolder();
   const file = join(folder.path, 'rules.yaml');
