@@ -10,9 +10,11 @@ import { notChecked } from '../alerts/not-checked.ts';
 import { type FileRule, readRules } from '../alerts/read-rules.ts';
 import { type AlertTest, alertTests } from '../alerts/tests.ts';
 import { recordedTest } from '../alerts/recorded-test.ts';
+import { timeLeftMs } from '../alerts/time-left.ts';
 import { allSettled } from '../lib/all-settled.ts';
 import { durationText, formatDuration } from '../lib/duration.ts';
 import { DrillError, exitCode, gravestCode } from '../lib/errors.ts';
+import { amount } from '../lib/format.ts';
 import { defaultReporterFlags } from '../report/formats/create.ts';
 import { runCell } from '../run/run-cell.ts';
 import { alertsPlan } from './alerts-plan.ts';
@@ -108,13 +110,14 @@ async function runAll(
   const queue = tests
     .map((test) => ({ test, takesMs: expectedMs(test, rules) }))
     .toSorted((a, b) => b.takesMs - a.takesMs);
-  const busyMs = Array.from({ length: atOnce }, () => 0);
-  for (const { takesMs } of queue) {
-    const free = busyMs.indexOf(Math.min(...busyMs));
-    busyMs[free] = (busyMs[free] ?? 0) + takesMs;
-  }
+  const expectedEndsMs = new Map<AlertTest, number>();
+  const timeLeft = (): string => {
+    const runningMs = [...expectedEndsMs.values()].map((endMs) => endMs - performance.now());
+    const leftMs = timeLeftMs([...runningMs, ...queue.map(({ takesMs }) => takesMs)], atOnce);
+    return formatDuration(Math.max(1, Math.round(leftMs / 60_000)) * 60_000);
+  };
   warnings.write(
-    `${rules.length} rules, ${tests.length} runs, ${atOnce} at a time: about ${formatDuration(Math.max(...busyMs))}\n`,
+    `${amount(rules.length, 'rule')}, ${amount(tests.length, 'run')}, ${atOnce} at a time: about ${timeLeft()}\n`,
   );
   const interrupt = interruptSignal();
   const failed = new AbortController();
@@ -122,7 +125,8 @@ async function runAll(
   const codes: number[] = [];
   const worker = async (): Promise<void> => {
     for (let next = queue.shift(); next && !stop.aborted; next = queue.shift()) {
-      const { test } = next;
+      const { test, takesMs } = next;
+      expectedEndsMs.set(test, performance.now() + takesMs);
       warnings.write(`  ${test.id}: drill run ${test.drill} …\n`);
       const words = wordsFor(test, rules, flags, join(folder, test.id));
       // A cluster that does not become steady on a busy machine gets a second chance.
@@ -141,6 +145,11 @@ async function runAll(
         failed.abort();
         throw new DrillError(run.output.trim().replace(/^drill: /, ''));
       }
+      expectedEndsMs.delete(test);
+      if (stop.aborted) return;
+      const finished = tests.length - queue.length - expectedEndsMs.size;
+      const left = finished < tests.length ? `, about ${timeLeft()} left` : '';
+      warnings.write(`  ${test.id}: finished (${finished} of ${tests.length}${left})\n`);
     }
   };
   await allSettled(Array.from({ length: atOnce }, worker));

@@ -74,6 +74,18 @@ test('each run is told which rules were chosen', async () => {
   expect(stderr).toContain('--only-alert Down');
 });
 
+test('shows each finished run, and the time left', async () => {
+  const { stderr } = await alertsWith("process.send('x', () => process.exit(0));");
+  expect(stderr.split('\n').filter((line) => !line.includes('drill run'))).toEqual([
+    '1 rule, 5 runs, 1 at a time: about 30 min',
+    '  quiet: finished (1 of 5, about 17 min left)',
+    '  restart: finished (2 of 5, about 10 min left)',
+    '  member-down: finished (3 of 5, about 6 min left)',
+    '  transfer: finished (4 of 5, about 3 min left)',
+    '  defragmentation: finished (5 of 5)',
+  ]);
+});
+
 test('passes on why a run could not start', async () => {
   const { stderr } = await alertsWith("console.error('drill: Prometheus refuses it');");
   expect(stderr).toMatch(/^drill: Prometheus refuses it$/m);
