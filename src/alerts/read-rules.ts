@@ -1,10 +1,9 @@
-import { readFileSync } from 'node:fs';
 import { parseAllDocuments } from 'yaml';
 import { z } from 'zod';
 import { durationMs } from '../lib/duration.ts';
 import { DrillError, explained, messageOf } from '../lib/errors.ts';
 import { nearest } from '../lib/parameters.ts';
-import { textOf } from '../lib/read-text.ts';
+import { readText } from '../lib/read-text.ts';
 import { syntaxError } from './promql.ts';
 import { expanded } from './recording-rule.ts';
 import { unmatchedLabels } from './setups.ts';
@@ -91,11 +90,11 @@ const maxAliasCount = 10_000;
 
 /** Reads a file with alert rules; mistakes name the rule. `only` chooses alerts by name. */
 export function readRules(path: string, only: readonly string[] = []): RuleFile {
-  const original = explained(
-    () => readFileSync(path),
+  const source = explained(
+    () => readText(path),
     (reason) => `Cannot read ${path}: ${reason}.`,
   );
-  const documents = readDocuments(textOf(original), path);
+  const documents = readDocuments(source, path);
   const all = withOwnNames(documents.map((each) => groupsIn(each, path)));
   const prompt = all.filter(({ query_offset: offset = '' }) => !/[1-9]/.test(offset));
   const [recorded, recordedPromptly] = [recordedIn(all), recordedIn(prompt)];
@@ -151,7 +150,7 @@ export function readRules(path: string, only: readonly string[] = []): RuleFile 
   return {
     path,
     groups: all,
-    ...(documents.flatMap(Object.keys).join() === 'groups' && { original }),
+    ...(documents.flatMap(Object.keys).join() === 'groups' && { original: Buffer.from(source) }),
     alerts: alerts.map((alert) => ({
       ...alert,
       unfit: alert.isDelayed ? delayed : whyUnfit(alert.expr, inFile),

@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
@@ -8,7 +8,7 @@ import { clearsWithinMs } from '../../src/cli/alerts-plan.ts';
 const folder = mkdtempSync(join(tmpdir(), 'drill-rules-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-const read = (text: string) => {
+const read = (text: string | Buffer) => {
   const path = join(folder, 'rules.yaml');
   writeFileSync(path, text);
   return readRules(path);
@@ -37,6 +37,17 @@ test('reads the alerts of a rule file', () => {
       labels: '{"severity":"critical"}',
     },
   ]);
+});
+
+test('refuses a file that is not UTF-8', () => {
+  const latin = Buffer.from(groups.replace('Down', 'Störung'), 'latin1');
+  expect(() => read(latin)).toThrow('rules.yaml is not UTF-8');
+});
+
+test('refuses a file of 500 MiB', () => {
+  const { path } = read(groups);
+  truncateSync(path, 500 * 2 ** 20);
+  expect(() => readRules(path)).toThrow('rules.yaml is too large: 500 MiB (limit 8 MiB)');
 });
 
 test('a rule has the `limit` of its group', () => {
