@@ -37,7 +37,7 @@ export function applyFields(
   given: ClusterFields,
 ): { readonly cluster: ClusterFields; readonly applied: string[]; readonly ignored: string[] } {
   const asked = (given.extraFlags ?? []).flatMap(splitGates);
-  const owned = (own.extraFlags ?? []).flatMap(splitGates);
+  const owned = [...(own.extraFlags ?? []), ...(own.portableFlags ?? [])].flatMap(splitGates);
   const overruled = asked.filter((flag) =>
     owned.some((each) => each !== flag && settingIn(each) === settingIn(flag)),
   );
@@ -48,7 +48,7 @@ export function applyFields(
     name !== 'extraFlags' && own[name] !== undefined;
   const written = (name: keyof ClusterFields): string => `${name}=${JSON.stringify(given[name])}`;
   return {
-    cluster: { ...given, ...own, ...(flags.length > 0 && { extraFlags: flags }) },
+    cluster: { ...given, ...own, ...(given.extraFlags && { extraFlags: flags }) },
     applied: names.flatMap((name) => {
       if (name !== 'extraFlags' || overruled.length === 0) return isOwn(name) ? [] : written(name);
       return kept.length === 0 ? [] : `extraFlags=${JSON.stringify(kept)}`;

@@ -53,8 +53,10 @@ const clusterSpec = z.strictObject({
   maxConcurrentStreams: z.number().int().positive().optional(),
   grpcGateway: z.boolean().optional(),
   preVote: z.boolean().optional(),
-  /** Additional flags, checked against `etcd --help`. */
+  /** Additional flags, as typed. A version that does not know one of them is refused. */
   extraFlags: z.array(z.string()).default([]),
+  /** Flags that each version gets under the name that it knows: with or without `experimental-`, or as a feature gate. */
+  portableFlags: z.array(z.string()).optional(),
   /** CPUs and memory per member. */
   cpus: z.number().positive().optional(),
   memoryBytes: z
@@ -147,6 +149,7 @@ export function parseClusterSpec(input: ClusterSpecInput): ClusterSpec {
       '`disks` has both `mapper` and `cloneable`, but a device-mapper layer cannot be cloned. Remove one of them, or `--power-cuts`.',
     );
   refuseOwnedFlags('extraFlags', spec.extraFlags, spec.tls === true);
+  refuseOwnedFlags('portableFlags', spec.portableFlags ?? [], spec.tls === true);
   return spec;
 }
 

@@ -59,7 +59,7 @@ export default scenario(
     cluster: ({ check }) => ({
       // In 3.5 the initial check compares nothing before the first snapshot.
       snapshotCount: 100,
-      extraFlags: [...flagsOf[check]],
+      portableFlags: [...flagsOf[check]],
     }),
     // The initial check skips members that have compacted at another revision.
     load: { compaction: false },

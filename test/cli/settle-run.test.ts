@@ -294,8 +294,15 @@ describe('`--cluster`', () => {
 
   test('adds flags of etcd to those of the drill', async () => {
     const cell = await settled('corruption', 'extraFlags=["--metrics=extensive"]');
-    expect(cell?.spec.extraFlags).toContain('--metrics=extensive');
-    expect(cell?.spec.extraFlags.length).toBeGreaterThan(1);
+    expect(cell?.spec).toMatchObject({
+      extraFlags: ['--metrics=extensive'],
+      portableFlags: ['--initial-corrupt-check=true'],
+    });
+    const other = await settled(
+      'corruption',
+      'extraFlags=["--feature-gates=InitialCorruptCheck=false"]',
+    );
+    expect(other?.spec.extraFlags).toEqual([]);
   });
 
   test.each([

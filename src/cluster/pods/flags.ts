@@ -11,18 +11,22 @@ export interface MemberPlace extends Joining {
 }
 
 /** Flags that not every version of etcd has, or not under this name. */
-export function askedFlags(spec: ClusterSpec): string[] {
-  const own = Object.entries(fieldFlags(spec)).flatMap(([name, value]) =>
+export const askedFlags = (spec: ClusterSpec): string[] =>
+  [...portableFlags(spec), ...spec.extraFlags].map(withStderr);
+
+/** The flags that each version gets under the name that it knows. */
+function portableFlags(spec: ClusterSpec): string[] {
+  const ofFields = Object.entries(fieldFlags(spec)).flatMap(([name, value]) =>
     value === undefined ? [] : [`--${name}=${value}`],
   );
-  return [...own, ...spec.extraFlags.map(withStderr)];
+  return [...ofFields, ...(spec.portableFlags ?? [])];
 }
 
 /** drill judges by the log, so it must get what etcd writes to a file. */
 const withStderr = (flag: string): string =>
   /^--?log-outputs=(?!.*\b(?:default|stdout|stderr)(?:,|$))/.test(flag) ? `${flag},stderr` : flag;
 
-/** The command line of one member, with flags spelled as in `known`, the flags of its etcd. */
+/** The command line of one member. Throws if it needs a flag that is not among `known`, the flags of its etcd. */
 export function etcdCommand(
   spec: ClusterSpec,
   place: MemberPlace,
@@ -30,6 +34,11 @@ export function etcdCommand(
   version: string,
 ): string[] {
   const scheme = spec.tls ? 'https' : 'http';
+  const respelled = portableFlags(spec)
+    .filter((flag) => !isIgnored(flag, known))
+    .map((flag) => spellingOf(flag, known) ?? flag);
+  const flags = [...respelled, ...spec.extraFlags];
+  for (const flag of flags) requireKnown(flag, known, version);
   return [
     'etcd',
     `--name=${place.name}`,
@@ -49,11 +58,7 @@ export function etcdCommand(
     ...(version.startsWith('3.3.') ? [] : ['--logger=zap']),
     // Every connection logs in, which must not slow down the machine. 3.3 has no such flag.
     ...(spec.auth && !version.startsWith('3.3.') ? ['--bcrypt-cost=4'] : []),
-    ...mergeGates(
-      askedFlags(spec)
-        .filter((flag) => !isIgnored(flag, known))
-        .map((flag) => spelled(flag, known, version)),
-    ),
+    ...flags.map(withStderr),
   ];
 }
 
@@ -61,30 +66,15 @@ export function etcdCommand(
 const isIgnored = (flag: string, known: ReadonlySet<string>): boolean =>
   flagName(flag) === 'snapshot-catchup-entries' && spellingOf(flag, known) === undefined;
 
-/** Where this etcd would refuse the flags as they were given, although it starts in a drill. */
+/** Names the flags that this etcd runs without. */
 export const flagWarnings = (
   spec: ClusterSpec,
   known: ReadonlySet<string>,
   version: string,
 ): string[] =>
-  askedFlags(spec).flatMap((flag) => {
-    if (isIgnored(flag, known))
-      return `etcd ${version} runs without \`${flag}\`, because it has no such flag.`;
-    const spelling = spellingOf(flag, known) ?? flag;
-    return spelling !== flag && flagName(flag).startsWith('experimental-')
-      ? `etcd ${version} does not start with \`${flag}\`, so drill uses \`${spelling}\`. Change it in your own configuration.`
-      : [];
-  });
-
-/** etcd accepts `--feature-gates` only once, with a list. */
-function mergeGates(flags: readonly string[]): string[] {
-  const gate = '--feature-gates=';
-  const gated = flags
-    .filter((flag) => flag.startsWith(gate))
-    .map((flag) => flag.slice(gate.length));
-  const others = flags.filter((flag) => !flag.startsWith(gate));
-  return gated.length === 0 ? others : [...others, gate + gated.join(',')];
-}
+  portableFlags(spec)
+    .filter((flag) => isIgnored(flag, known))
+    .map((flag) => `etcd ${version} runs without \`${flag}\`, because it has no such flag.`);
 
 /** Feature gates that replace a flag since 3.6, by the name of the flag without `experimental-`. */
 const gates: Readonly<Record<string, string>> = {
@@ -110,14 +100,14 @@ export const splitGates = (flag: string): string[] =>
         .map((gate) => `--feature-gates=${gate}`)
     : [flag];
 
-/** The flag as this version of etcd spells it; throws if it does not have the flag. */
-function spelled(flag: string, known: ReadonlySet<string>, version: string): string {
+function requireKnown(flag: string, known: ReadonlySet<string>, version: string): void {
+  if (known.has(flagName(flag))) return;
   const spelling = spellingOf(flag, known);
-  if (spelling !== undefined) return spelling;
-  throw new DrillError(
-    `etcd ${version} has no flag \`--${flagName(flag)}\`: ` +
-      'leave it out, or choose another version with `--etcd`.',
-  );
+  const remedy =
+    spelling === undefined
+      ? 'leave it out, or choose another version with `--etcd`'
+      : `write \`${spelling}\`, also in your own configuration. To test several versions with one flag, move it to \`portableFlags\``;
+  throw new DrillError(`etcd ${version} has no flag \`--${flagName(flag)}\`: ${remedy}.`);
 }
 
 /** The names that a flag may have: releases add and drop `experimental-`. */
@@ -126,7 +116,8 @@ export function namesOf(flag: string): [plain: string, experimental: string] {
   return [plain, `experimental-${plain}`];
 }
 
-export function spellingOf(flag: string, known: ReadonlySet<string>): string | undefined {
+/** The flag as this version of etcd spells it; undefined if it has no such setting. */
+function spellingOf(flag: string, known: ReadonlySet<string>): string | undefined {
   const name = flagName(flag);
   if (known.has(name)) return flag;
   const value = flag.includes('=') ? flag.slice(flag.indexOf('=')) : '';

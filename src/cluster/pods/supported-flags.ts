@@ -1,8 +1,8 @@
 import type { Engine, EtcdImage } from '../../docker/engine.ts';
 import { runOnce } from '../../docker/run-once.ts';
 import { docker } from '../../docker/docker-errors.ts';
-import { askedFlags, flagsInHelp, namesOf, spellingOf } from './flags.ts';
-import type { ClusterSpec } from '../spec.ts';
+import { askedFlags, flagsInHelp, namesOf } from './flags.ts';
+import { type ClusterSpec, flagName } from '../spec.ts';
 
 /** The flags of an etcd, as far as the spec needs to know them. Its help is written by hand, and leaves some out. */
 export async function supportedFlags(
@@ -13,8 +13,8 @@ export async function supportedFlags(
   const asked = askedFlags(spec);
   if (asked.length === 0) return new Set();
   const known = flagsInHelp(await ask(engine, image, ['--help']));
-  const unlisted = asked.filter((flag) => spellingOf(flag, known) === undefined).flatMap(namesOf);
-  for (const name of unlisted.filter((each) => !withoutEffect.test(each)))
+  const unlisted = asked.filter((flag) => !known.has(flagName(flag))).flatMap(namesOf);
+  for (const name of unlisted.filter((each) => !known.has(each) && !withoutEffect.test(each)))
     if (isDefined.test(await ask(engine, image, ['--version', `--${name}=1`]))) known.add(name);
   return known;
 }

@@ -10,8 +10,8 @@ const value = 'drill-corruption: what was written here must be read here';
 
 test('refuses a backup while the cluster has a CORRUPT alarm', async () => {
   using folder = temporaryFolder();
-  const extraFlags = ['--corrupt-check-time=1s'];
-  await using pods = await startPods({ extraFlags }, { name: 'corrupt' });
+  const portableFlags = ['--corrupt-check-time=1s'];
+  await using pods = await startPods({ portableFlags }, { name: 'corrupt' });
   const { cluster } = pods;
   const leader = await cluster.leader();
   const [follower = leader] = cluster.except(leader);

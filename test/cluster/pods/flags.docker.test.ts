@@ -41,10 +41,10 @@ const commandOn = async (version: Version, input: ClusterSpecInput): Promise<str
   return etcdCommand(spec, place, await supportedFlags(engine, images[version], spec), version);
 };
 
-/** The flags that a version gets for `extraFlags`, without those that every command has. */
-const flagsFor = async (version: Version, ...extraFlags: string[]): Promise<string[]> => {
+/** The flags that a version gets for `portableFlags`, without those that every command has. */
+const flagsFor = async (version: Version, ...portableFlags: string[]): Promise<string[]> => {
   const always = await commandOn(version, {});
-  return (await commandOn(version, { extraFlags })).filter((flag) => !always.includes(flag));
+  return (await commandOn(version, { portableFlags })).filter((flag) => !always.includes(flag));
 };
 
 test('every member gets its addresses, peers and timeouts', async () => {
@@ -77,16 +77,13 @@ test.for([
   expect(askedFlags(spec)).toEqual([`--log-outputs=${passed}`]);
 });
 
-test('warns of an experimental flag that it renames, and of one that it leaves out', () => {
-  const extraFlags = ['--experimental-corrupt-check-time=5s', '--snapshot-catchup-entries=9'];
-  const spec = parseClusterSpec({ extraFlags: extraFlags.slice(0, 1), catchUpEntries: 9 });
-  const old = new Set(['experimental-corrupt-check-time', 'experimental-snapshot-catchup-entries']);
-  expect(flagWarnings(spec, old, '3.5.35')).toEqual([]);
-  expect(flagWarnings(spec, new Set(['corrupt-check-time']), '3.7.3')).toEqual([
-    expect.stringContaining(`runs without \`${extraFlags[1]}\``),
-    expect.stringContaining(
-      `does not start with \`${extraFlags[0]}\`, so drill uses \`--corrupt-check-time=5s\``,
-    ),
+test('warns of a field that it leaves out', () => {
+  const spec = parseClusterSpec({ catchUpEntries: 9 });
+  expect(flagWarnings(spec, new Set(['experimental-snapshot-catchup-entries']), '3.5.35')).toEqual(
+    [],
+  );
+  expect(flagWarnings(spec, new Set(), '3.4.23')).toEqual([
+    'etcd 3.4.23 runs without `--snapshot-catchup-entries=9`, because it has no such flag.',
   ]);
 });
 
@@ -130,7 +127,7 @@ test('leaves out the lag that needs a snapshot where it cannot be set', async ()
   expect((await commandOn('3.4.23', spec)).join(' ')).not.toContain('catchup');
 });
 
-describe('uses the spelling of the version for a flag', () => {
+describe('uses the spelling of the version for a portable flag', () => {
   test.each<[Version, string, string]>([
     ['3.4.23', '--experimental-initial-corrupt-check', '--experimental-initial-corrupt-check'],
     ['3.5.16', '--initial-corrupt-check=true', '--experimental-initial-corrupt-check=true'],
@@ -150,24 +147,33 @@ describe('uses the spelling of the version for a flag', () => {
     expect(await flagsFor(version, flag)).toEqual([spelled]);
   });
 
-  test('combines feature gates in one list, because etcd uses only the last one', async () => {
-    const flags = [
-      '--feature-gates=SetMemberLocalAddr=true',
-      '--metrics=extensive',
-      '--experimental-initial-corrupt-check',
-      '--experimental-compact-hash-check-enabled=true',
-    ];
-    expect(await flagsFor('3.7.3', ...flags)).toEqual([
-      '--metrics=extensive',
-      '--feature-gates=SetMemberLocalAddr=true,InitialCorruptCheck=true,CompactHashCheck=true',
-    ]);
-  });
-
   test('passes common flags to every version', async () => {
     for (const version of ['3.4.23', '3.5.16', '3.7.3'] as const) {
       const command = await commandOn(version, { backendBatchLimit: 500, preVote: false });
       expect(command.slice(-2)).toEqual(['--backend-batch-limit=500', '--pre-vote=false']);
     }
+  });
+});
+
+describe('extra flags', () => {
+  test('reach etcd as typed', async () => {
+    const extraFlags = [
+      '--feature-gates=SetMemberLocalAddr=true',
+      '--unsafe-no-fsync',
+      '--feature-gates=CompactHashCheck=true',
+    ];
+    expect((await commandOn('3.7.3', { extraFlags })).slice(-3)).toEqual(extraFlags);
+  });
+
+  test.each<[Version, string, string]>([
+    ['3.7.3', '--experimental-corrupt-check-time=5s', '--corrupt-check-time=5s'],
+    ['3.7.3', '--experimental-initial-corrupt-check', '--feature-gates=InitialCorruptCheck=true'],
+    ['3.5.16', '--corrupt-check-time=5s', '--experimental-corrupt-check-time=5s'],
+  ])('are refused if %s spells %s as %s', async (version, flag, spelled) => {
+    await expect(commandOn(version, { extraFlags: [flag] })).rejects.toMatchObject({
+      code: 3,
+      message: `etcd ${version} has no flag \`${flag.split('=')[0]}\`: write \`${spelled}\`, also in your own configuration. To test several versions with one flag, move it to \`portableFlags\`.`,
+    });
   });
 });
 
@@ -179,6 +185,7 @@ describe('rejects a flag that the version lacks', () => {
     ['3.7.3', { extraFlags: ['--peer-election-timeout=9000'] }, 'peer-election-timeout'],
     ['3.5.16', { extraFlags: ['--feature-gates=InitialCorruptCheck=true'] }, 'feature-gates'],
     ['3.4.23', { extraFlags: ['--socket-reuse-port'] }, 'socket-reuse-port'],
+    ['3.4.23', { extraFlags: ['--snapshot-catchup-entries=9'] }, 'snapshot-catchup-entries'],
     ['3.3.25', { preVote: true }, 'pre-vote'],
     ['3.3.25', { backendBatchLimit: 500 }, 'backend-batch-limit'],
     ['3.3.25', { maxConcurrentStreams: 100 }, 'max-concurrent-streams'],
