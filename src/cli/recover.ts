@@ -6,19 +6,16 @@ import { keysAt, keysIn } from '../backup/recover/earlier-keys.ts';
 import { type LostKey, lostKeys, noLosses } from '../backup/recover/lost-keys.ts';
 import { readChanges } from '../backup/recover/read-changes.ts';
 import { usedNamespaces } from '../backup/recover/namespaces.ts';
-import { lacksOlderKey } from '../backup/recover/renamed-keys.ts';
 import { writeBack } from '../backup/recover/write-back.ts';
 import { hasOtherHistory } from '../backup/take/other-history.ts';
 import { backupsIn } from '../backup/take/rotate.ts';
 import { findSplit } from '../etcd/split-cluster.ts';
 import { verifyBackup } from '../backup/take/verify-backup.ts';
-import { openAdmin } from '../etcd/admin.ts';
 import { byCluster } from '../etcd/by-cluster.ts';
 import { type EtcdClient, type EtcdTarget, openClient } from '../etcd/client.ts';
-import { isProxy } from '../etcd/is-proxy.ts';
 import type { Login } from '../etcd/diagnosis/commands.ts';
 import { endpointText } from '../etcd/endpoint.ts';
-import { EtcdError, needsLogin } from '../etcd/error.ts';
+import { EtcdError } from '../etcd/error.ts';
 import type { Silence } from '../etcd/explain-silence.ts';
 import { type Answer, askStatus, firstVoter, isAnswer } from '../etcd/locate-member.ts';
 import { countKeys } from '../etcd/read-keys.ts';
@@ -32,6 +29,7 @@ import type { FlagValues } from './flags.ts';
 import { changeLines, datingBackups } from './recover/change-lines.ts';
 import { explainError, requireLeader, requireSpace } from './recover/explain-error.ts';
 import { lossLines, writtenLines } from './recover/loss-lines.ts';
+import { requireSameKeyspace } from './recover/same-keyspace.ts';
 import { skipHashCheck } from './restore/restore-flags.ts';
 import { flag } from './flag.ts';
 import { print, warnings } from './screen.ts';
@@ -47,6 +45,8 @@ const flags = {
   since: flag.integer({ min: 1, max: 1e15 }, 'List changes since this revision'),
   'without-lease': flag.switch('Write back keys that had a lease, too, such as locks'),
   yes: flag.switch('Write the keys back, instead of only showing them'),
+  'other-cluster': flag.switch('Write back from a backup of another cluster'),
+  'through-proxy': flag.switch('Write back through a gRPC proxy without a namespace'),
   backups: flag.text('DIR', 'Tell the time of a revision by the backups in DIR', {
     default: 'backups',
   }),
@@ -71,7 +71,7 @@ export default command({
   ],
   exitCodes: {
     0: 'The changes were shown, or the keys written back',
-    1: 'Some keys had changed or were refused by etcd, or the backup does not match its manifest',
+    1: 'Some keys could not be written back, or the backup does not match its manifest or this cluster',
     3: 'The cluster or the backup could not be read, or writing ended early',
   },
   run: async (given) => {
@@ -155,33 +155,13 @@ async function list(client: EtcdClient, given: Flags): Promise<void> {
 
 async function recover(client: EtcdClient, given: Flags): Promise<number> {
   const prefix = Buffer.from(given.prefix);
-  const { revision, keys, clusterId, members } = await earlierKeys(client, given, prefix);
+  const { revision, keys, backup } = await earlierKeys(client, given, prefix);
   const current = await readCurrent(client, prefix);
-  // After a restore, the cluster has another id than its backups.
-  const isSameCluster = clusterId === undefined || clusterId === current.clusterId;
-  if (!isSameCluster)
-    warnings.write(
-      `drill: Warning: the backup is of cluster ${clusterId}, and this is cluster ${current.clusterId}: unless it was restored from that one, it never had these keys.\n`,
-    );
-  // A snapshot has the keys of all namespaces, and a proxy does not tell its own.
-  if (given.from !== undefined && (await isProxy(client))) {
-    const proxy = `${client.target.address} is an \`etcd grpc-proxy\``;
-    const advice = 'Name a member in `--endpoints` instead.';
-    if (isSameCluster && (await lacksOlderKey({ path: resolve(given.from), revision }, current)))
-      throw new DrillError(
-        `${proxy} and seems to have a namespace: it shows a key that is older than the backup, but not in it. Nothing was written. ${advice}`,
-      );
-    warnings.write(
-      `drill: Warning: ${proxy}. If it has a namespace, this comparison is wrong, and \`--yes\` writes to the wrong keys. ${advice}\n`,
-    );
-  } else if (clusterId === undefined && members && (await hasNoneOf(client, members)))
-    warnings.write(
-      'drill: Warning: the backup may come from another cluster: none of the members in the backup belong to this one. That is expected after a restore, or if you have replaced every member.\n',
-    );
+  if (backup) await requireSameKeyspace(client, backup, current, given);
   const losses = noLosses();
   const plan = { revision, given, wanted: 0, leased: 0, doomed: 0, needsBoth: false };
-  const namespaces = usedNamespaces();
-  const planned = async () => ({ ...plan, namespaces: await namespaces.unfit(client) });
+  const namespaces = usedNamespaces(client);
+  const planned = () => ({ ...plan, namespaces: namespaces.unfit() });
   const wanted = async function* (): AsyncGenerator<LostKey, void> {
     for await (const lost of lostKeys(keys, current, losses)) {
       const { lease, value } = lost.stored;
@@ -190,34 +170,25 @@ async function recover(client: EtcdClient, given: Flags): Promise<number> {
         plan.needsBoth ||= isLeased;
         continue;
       }
-      const end = isBeingDeleted(value.toString('latin1')) ? 'doomed' : 'wanted';
-      plan[isLeased ? 'leased' : end] += 1;
-      if (isLeased || end === 'doomed') continue;
-      namespaces.add(lost.stored);
-      yield lost;
+      if (isLeased) plan.leased += 1;
+      else if (isBeingDeleted(value.toString('latin1'))) plan.doomed += 1;
+      else if (await namespaces.admit(lost.stored)) {
+        plan.wanted += 1;
+        yield lost;
+      }
     }
   };
   if (!given.yes) {
     for await (const _ of wanted());
     const again = commandLine('recover', flags, { ...given, yes: true });
-    print(lossLines(losses, await planned(), again));
+    print(lossLines(losses, planned(), again));
     return exitCode.held;
   }
   const result = await writeBack(client, wanted(), current.revision);
-  print(writtenLines(result, losses, result.failure ? plan : await planned()));
+  print(writtenLines(result, losses, planned()));
   if (result.failure) throw result.failure;
-  return result.skipped === 0 ? exitCode.held : exitCode.violated;
-}
-
-/** False if that is unknown: a user may have permission for the prefix only. */
-async function hasNoneOf(client: EtcdClient, members: readonly { readonly id: string }[]) {
-  const listed = await openAdmin(client)
-    .memberList({ linearizable: false })
-    .catch((error: unknown) => {
-      if (error instanceof EtcdError && needsLogin(error.details)) return members;
-      throw error;
-    });
-  return members.length > 0 && !listed.some((one) => members.some(({ id }) => id === one.id));
+  const isComplete = result.skipped === 0 && namespaces.unfit().every(({ isGone }) => isGone);
+  return isComplete ? exitCode.held : exitCode.violated;
 }
 
 /** The keys to compare with, from a backup or from an old revision. */
@@ -227,12 +198,9 @@ async function earlierKeys(client: EtcdClient, given: Flags, prefix: Buffer) {
     const { summary, manifest } = await verifyBackup(path, {
       skipHashCheck: given['skip-hash-check'],
     });
-    return {
-      revision: summary.revision,
-      keys: keysIn(path, prefix),
-      clusterId: manifest?.clusterId,
-      members: summary.members,
-    };
+    const { revision, members } = summary;
+    const backup = { path, revision, members, clusterId: manifest?.clusterId };
+    return { revision, keys: keysIn(path, prefix), backup };
   }
   const revision = given.revision ?? 0;
   await countKeys(client, revision, prefix); // fails at once if it is compacted

@@ -2,31 +2,96 @@ import { rm } from 'node:fs/promises';
 import { expect, test } from 'vitest';
 import { manifestPath } from '../../src/backup/take/manifest.ts';
 import { openClient } from '../../src/etcd/client.ts';
-import { startSingleEtcd } from '../fixtures/docker/single-etcd.ts';
+import { docker } from '../fixtures/docker/docker.ts';
+import { type SingleEtcd, startSingleEtcd } from '../fixtures/docker/single-etcd.ts';
 import { drill } from '../fixtures/drill.ts';
 import { temporaryFolder } from '../fixtures/snapshots.ts';
+import { until } from '../fixtures/until.ts';
 
-test('says that a backup is of another cluster', { timeout: 60_000 }, async () => {
-  using folder = temporaryFolder();
-  const flags = ['--initial-cluster-token=other'];
-  await using one = await startSingleEtcd();
-  await using other = await startSingleEtcd({ flags });
-  const { stdout } = await drill(['backup', '--to', folder.path, '--endpoints', one.address]);
-  const [, path = ''] = /^saved (\S+)/.exec(stdout) ?? [];
-  const recover = ({ address }: typeof one) =>
-    drill(['recover', '--prefix', '/', '--from', path, '--endpoints', address]);
-  expect((await recover(other)).stderr).toMatch(
-    /the backup is of cluster \w+, and this is cluster/,
-  );
-  expect((await recover(one)).stderr).not.toContain('the backup is of cluster');
-  await rm(manifestPath(path));
-  expect((await recover(other)).stderr).toContain('none of the members in the backup');
-  expect((await recover(one)).stderr).toBe('');
-  const listed = await drill(['recover', '--prefix', '/', '--yes', '--endpoints', one.address]);
-  expect(listed.stderr).toContain('nothing was written');
-  const binary = await drill(['recover', '--prefix', '/\uFFFD', '--endpoints', one.address]);
-  expect(binary.stderr).toContain('bytes that are not UTF-8');
-});
+async function keysOf(etcd: SingleEtcd): Promise<string[]> {
+  const { output } = await etcd.exec(['etcdctl', 'get', '--prefix', '/', '--keys-only']);
+  return output.split(/\s+/).filter(Boolean);
+}
+
+test(
+  'writes the backup of another cluster back only if that is confirmed',
+  { timeout: 60_000 },
+  async () => {
+    using folder = temporaryFolder();
+    const flags = ['--initial-cluster-token=other'];
+    await using one = await startSingleEtcd();
+    await using other = await startSingleEtcd({ flags });
+    await one.exec(['etcdctl', 'put', '/a', 'v']);
+    const { stdout } = await drill(['backup', '--to', folder.path, '--endpoints', one.address]);
+    const [, path = ''] = /^saved (\S+)/.exec(stdout) ?? [];
+    const recover = ({ address }: typeof one, ...words: string[]) =>
+      drill(['recover', '--prefix', '/', '--from', path, '--endpoints', address, ...words]);
+    expect(await recover(other)).toMatchObject({
+      exitCode: 0,
+      stderr: expect.stringContaining('Warning: The backup is of cluster') as string,
+    });
+    expect(await recover(other, '--yes')).toMatchObject({
+      exitCode: 1,
+      stderr: expect.stringMatching(
+        /Nothing was written\. The backup is of cluster \w+, and this is cluster \w+\. If this cluster was restored from that one, or should get its keys, add `--other-cluster`\.$/,
+      ) as string,
+    });
+    expect(await recover(one, '--yes')).toMatchObject({ exitCode: 0, stderr: '' });
+    await rm(manifestPath(path));
+    expect(await recover(other, '--yes')).toMatchObject({
+      exitCode: 1,
+      stderr: expect.stringContaining('none of its members belong to this one') as string,
+    });
+    expect(await recover(one, '--yes')).toMatchObject({ exitCode: 0, stderr: '' });
+    expect(await keysOf(other)).toEqual([]);
+    expect(await recover(other, '--yes', '--other-cluster')).toMatchObject({
+      exitCode: 0,
+      stderr: '',
+    });
+    expect(await keysOf(other)).toEqual(['/a']);
+    const listed = await drill(['recover', '--prefix', '/', '--yes', '--endpoints', one.address]);
+    expect(listed.stderr).toContain('nothing was written');
+    const binary = await drill(['recover', '--prefix', '/\uFFFD', '--endpoints', one.address]);
+    expect(binary.stderr).toContain('bytes that are not UTF-8');
+  },
+);
+
+test(
+  'writes a backup back through a proxy only if that is confirmed',
+  { timeout: 60_000 },
+  async () => {
+    using folder = temporaryFolder();
+    await using etcd = await startSingleEtcd();
+    await etcd.exec(['etcdctl', 'put', '/a', 'v']);
+    const { stdout } = await drill(['backup', '--to', folder.path, '--endpoints', etcd.address]);
+    const [, path = ''] = /^saved (\S+)/.exec(stdout) ?? [];
+    await etcd.exec(['etcdctl', 'del', '/a']);
+    const proxy = await startProxy(etcd);
+    const words = ['recover', '--prefix', '/', '--from', path, '--endpoints', proxy, '--yes'];
+    expect(await drill(words)).toMatchObject({
+      exitCode: 1,
+      stderr: expect.stringContaining(
+        `Nothing was written. ${proxy} is an \`etcd grpc-proxy\`. If it has a namespace, keys have other names than in the backup: name a member in \`--endpoints\` instead. If it has none, add \`--through-proxy\`.`,
+      ) as string,
+    });
+    expect(await keysOf(etcd)).toEqual([]);
+    expect(await drill([...words, '--through-proxy'])).toMatchObject({ exitCode: 0, stderr: '' });
+    expect(await keysOf(etcd)).toEqual(['/a']);
+  },
+);
+
+/** Starts `etcd grpc-proxy` in the container of the member, and returns its address. */
+async function startProxy({ containerId, exec }: SingleEtcd): Promise<string> {
+  const start =
+    'etcd grpc-proxy start --endpoints=127.0.0.1:2379 --listen-addr=0.0.0.0:23790 --data-dir=/tmp/proxy';
+  await docker(['exec', '-d', containerId, ...start.split(' ')]);
+  await until('the proxy', 30_000, async () => {
+    const { exitCode } = await exec(['etcdctl', '--endpoints=127.0.0.1:23790', 'get', '/a']);
+    return exitCode === 0 || undefined;
+  });
+  const format = '{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}';
+  return `${(await docker(['inspect', '-f', format, containerId])).trim()}:23790`;
+}
 
 test('writes deleted keys back, and touches nothing else', { timeout: 60_000 }, async () => {
   using folder = temporaryFolder();
@@ -96,7 +161,7 @@ test('finds what was deleted below many prefixes', { timeout: 60_000 }, async ()
 });
 
 test.for(['/registry', '/clusters/prod'])(
-  'warns of a namespace in %s that is being deleted, or gone',
+  'writes nothing into a namespace in %s that is being deleted, and names one that is gone',
   { timeout: 60_000 },
   async (root) => {
     await using etcd = await startSingleEtcd();
@@ -108,7 +173,7 @@ test.for(['/registry', '/clusters/prod'])(
     await client.perform({ kind: 'put', key, value: '{"apiVersion":"v1"}' }, options);
     await client.perform({ kind: 'put', key: namespace, value: marked }, options);
     await client.perform({ kind: 'delete', key }, options);
-    const recover = () =>
+    const recover = (...words: string[]) =>
       drill([
         'recover',
         '--prefix',
@@ -117,11 +182,22 @@ test.for(['/registry', '/clusters/prod'])(
         '3',
         '--endpoints',
         etcd.address,
+        ...words,
       ]);
-    expect((await recover()).stdout).toContain(`still deleting the namespace ${namespace}`);
+    expect(await recover('--yes')).toMatchObject({
+      exitCode: 1,
+      stdout: expect.stringContaining(
+        `Left out: 1 object of ${namespace}, which Kubernetes is still deleting. Run this again when the namespace is gone, or after you have recovered it with \`--changed\`.`,
+      ) as string,
+    });
+    expect(await keysOf(etcd)).toEqual([namespace]);
     await client.perform({ kind: 'delete', key: namespace }, options);
     expect((await recover()).stdout).not.toContain('namespace');
     await client.perform({ kind: 'put', key: `${root}/namespaces/default`, value: '{}' }, options);
-    expect((await recover()).stdout).toContain(`The namespace ${namespace} is gone`);
+    expect(await recover('--yes')).toMatchObject({
+      exitCode: 0,
+      stdout: expect.stringContaining(`The namespace ${namespace} is gone`) as string,
+    });
+    expect(await keysOf(etcd)).toContain(key);
   },
 );

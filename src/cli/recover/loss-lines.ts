@@ -13,7 +13,7 @@ interface Plan {
   readonly needsBoth?: boolean;
   /** Objects that Kubernetes was deleting. */
   readonly doomed: number;
-  /** Namespaces of wanted objects that are gone, or that it is deleting now. */
+  /** Namespaces of lost objects that are gone, or that it is deleting now. */
   readonly namespaces?: readonly UnfitNamespace[];
 }
 
@@ -84,10 +84,10 @@ const leftOutLines = (
     : []),
   ...namespaces
     .slice(0, mostNamespaces)
-    .map(({ key, isGone }) =>
+    .map(({ key, isGone, objects }) =>
       isGone
         ? `The namespace ${visible(key)} is gone: recover it, too, or create it.`
-        : `Kubernetes is still deleting the namespace ${visible(key)}, and deletes what is written into it. Run this again when it is gone.`,
+        : `Left out: ${amount(objects, 'object')} of ${visible(key)}, which Kubernetes is still deleting. Run this again when the namespace is gone, or after you have recovered it with \`--changed\`.`,
     ),
   ...(namespaces.length > mostNamespaces
     ? [`${count(namespaces.length - mostNamespaces)} more namespaces are gone, or being deleted.`]
