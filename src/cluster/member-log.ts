@@ -43,11 +43,13 @@ const wholeWithinMs = 1000;
 /** After a crash, a script may still stop other programs. */
 const diesWithinMs = 5000;
 
+/** Only the file gets a line that has not passed through `redact`. */
 export function openMemberLog(
   member: string,
   folder: string | undefined,
   nowMs: () => number,
   write: (event: JournalEvent) => void,
+  redact = (line: string): string => line,
 ): MemberLog {
   const fileName = `${member.replaceAll('/', '_')}.log`;
   const file =
@@ -72,7 +74,7 @@ export function openMemberLog(
 
   const onLine = (printed: string): void => {
     file?.write(`${printed}\n`);
-    const line = inUsualFormat(printed);
+    const line = redact(inUsualFormat(printed));
     lines += 1;
     if (head.length < headLines) head.push(line);
     else tail.push(line);

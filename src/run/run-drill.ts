@@ -1,4 +1,3 @@
-import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Logger } from 'pino';
 import type { Cluster } from '../cluster/cluster.ts';
@@ -10,6 +9,7 @@ import { allSettled } from '../lib/all-settled.ts';
 import { formatDuration } from '../lib/duration.ts';
 import type { Engine, EtcdImage } from '../docker/engine.ts';
 import { DrillError, exitCode, messageOf } from '../lib/errors.ts';
+import { makeFolder, privateFolder } from '../lib/private-folder.ts';
 import { loadStockClient } from '../load/application.ts';
 import type { Invocation } from '../record/journal/events.ts';
 import type { Reporter } from '../report/formats/reporter.ts';
@@ -74,7 +74,7 @@ const workEndsWithinMs = 5000;
  * judged, because one that stays changes the verdict. Containers are removed meanwhile.
  */
 export async function runDrill(plan: DrillRun): Promise<Outcome> {
-  makeFolder(plan.folder);
+  makeFolders(plan);
   const stop = new AbortController();
   const recorder = openRecorder(
     plan.folder,
@@ -226,9 +226,12 @@ async function startApiServers(
 
 const nothing = async (): Promise<void> => undefined;
 
-function makeFolder(folder: string): void {
+/** The logs of an external cluster contain the keys of its users. */
+function makeFolders({ folder, shared }: DrillRun): void {
+  const create = shared ? privateFolder : makeFolder;
   try {
-    mkdirSync(join(folder, 'logs'), { recursive: true });
+    create(folder);
+    create(join(folder, 'logs'));
   } catch (error) {
     throw new DrillError(
       `Cannot create the folder ${folder}: ${messageOf(error)}. Choose another one with \`--output\`.`,

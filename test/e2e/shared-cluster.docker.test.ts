@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -89,7 +89,16 @@ test('drills break a running cluster, while another application loses nothing', 
 
   const other = startOtherApplication(clients);
   await using run = await startRun(['partition', '--short', ...on, '--backup', folder.path]);
+  await run.event('cluster.started', 60_000);
+  // etcd logs a request that it cannot apply.
+  const failing = { kind: 'put', key: '/sessions/TOKEN', value: '', lease: '1' } as const;
+  await clients[0]?.perform(failing, { deadlineMs: 5000 });
   const { exitCode, stdout } = await run.ended;
+  const files = readdirSync(run.folder).filter((name) => name !== 'logs');
+  expect(run.read('logs/etcd 1.log')).toContain('TOKEN');
+  expect(files.filter((name) => run.read(name).includes('TOKEN'))).toEqual([]);
+  for (const path of [run.folder, join(run.folder, 'logs')])
+    expect(statSync(path).mode & 0o777).toBe(0o700);
   expect(passedUnlessStalled(run.json()), endingWithReasons(stdout)).toBe(true);
   expect(exitCode).toBe(run.json().outcome === 'held' ? 0 : 2);
   const { acknowledged, lost, foreign } = await other.stop();

@@ -21,6 +21,7 @@ import { clearNetwork, keptNetwork } from './kept-network.ts';
 import { findOwnDisk } from './own-disk.ts';
 import { peerAddressOf, peerUrlOf } from './peer-address.ts';
 import type { SurveyedMember } from './survey.ts';
+import { withoutRequests } from './without-requests.ts';
 
 /** If the binary has another name, use PID 1: it exits with the container, and `pause` then freezes the whole container. */
 const findProcessName = 'pgrep -x etcd >/dev/null && echo etcd || cat /proc/1/comm';
@@ -55,7 +56,7 @@ export async function attachContainer(
   undo.defer(`disconnect from the sidecar of ${name}`, async () => sidecar[Symbol.asyncDispose]());
   const disk = await joinDisk(found, inspected, etcd, context);
   const memberLog = await beginDisposable(undo, `close the log of ${name}`, () =>
-    openMemberLog(name, logFolder, nowMs, write),
+    openMemberLog(name, logFolder, nowMs, write, withoutRequests),
   );
   await memberLog.follow(outputOf(etcd));
   const networks = Object.entries(inspected.NetworkSettings.Networks);

@@ -24,6 +24,7 @@ import { peerAddressOf, peerUrlOf } from './peer-address.ts';
 import { openHostShell, runOnHost } from './ssh.ts';
 import type { SurveyedMember } from './survey.ts';
 import { crashAfterStart, exitOfUnit, isAboutExit } from './unit-exit.ts';
+import { withoutRequests } from './without-requests.ts';
 
 const lookEveryMs = 500;
 /** How far apart an exit and its lines in the journal may be. */
@@ -60,7 +61,7 @@ export async function attachHost(
     keepLease(openHostShell(host), (error) => warnLost({ nowMs, write })(host, error)),
   );
   const memberLog = await beginDisposable(undo, `close the log of ${name}`, () =>
-    openMemberLog(name, logFolder, nowMs, write),
+    openMemberLog(name, logFolder, nowMs, write, withoutRequests),
   );
   const { unit, processName } = etcd;
   const service = serviceOf(etcd);
@@ -73,7 +74,7 @@ export async function attachHost(
   await startAgain();
   const exitLines: { readonly t: number; readonly line: string }[] = [];
   const onLine = (printed: string): void => {
-    const line = inUsualFormat(printed);
+    const line = withoutRequests(inUsualFormat(printed));
     if (isAboutExit(line)) exitLines.push({ t: nowMs(), line });
   };
   const linesSince = (sinceMs: number): string[] =>
