@@ -13,16 +13,23 @@ import { DrillError, messageOf } from '../lib/errors.ts';
 const image = 'quay.io/prometheus/prometheus:v3.5.0';
 
 /** The program: of this machine, or else the one in Prometheus's image or Debian's package, which is kept. */
-export async function findPrometheus(engine: Engine, announce: Announce): Promise<string> {
+export async function findPrometheus(
+  engine: Engine | undefined,
+  announce: Announce,
+): Promise<string> {
   if (hasProgram('prometheus')) return 'prometheus';
   const folder = cacheFolder('prometheus');
   const program = join(folder, 'prometheus');
   if (existsSync(program)) return program;
   const fresh = `${program}.${process.pid}`;
   const failures: string[] = [];
-  for (const fetch of [fromImage, fromDebian])
+  const fetches = [
+    ...(engine ? [() => fromImage(fresh, engine, announce)] : []),
+    () => fromDebian(fresh, announce),
+  ];
+  for (const fetch of fetches)
     try {
-      await fetch(fresh, engine, announce);
+      await fetch();
       await chmod(fresh, 0o755);
       await runProgram(fresh, ['--version']);
       await rename(fresh, program);
@@ -62,7 +69,7 @@ async function fromImage(to: string, engine: Engine, announce: Announce): Promis
 }
 
 /** Unpacks the package without installing it, because its service would start. */
-async function fromDebian(to: string, _engine: Engine, announce: Announce): Promise<void> {
+async function fromDebian(to: string, announce: Announce): Promise<void> {
   const folder = `${to}.package`;
   await mkdir(folder, { recursive: true });
   try {

@@ -10,7 +10,7 @@ import type { RunFlags } from './run-flags.ts';
 export async function alertsPlan(
   rules: RuleFile,
   flags: Pick<RunFlags, 'prometheus' | 'clear-within'>,
-  engine: Engine,
+  engine: Engine | undefined,
   announce: Announce,
 ): Promise<AlertsPlan> {
   const prometheus = flags.prometheus ?? (await findPrometheus(engine, announce));

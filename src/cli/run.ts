@@ -1,10 +1,13 @@
 import { join } from 'node:path';
+import { sidecarEngineFor } from '../cluster/attached/sidecar-engine.ts';
 import type { SurveyedMember } from '../cluster/attached/survey.ts';
 import { DrillError } from '../lib/errors.ts';
 import { loadConfig } from '../run/config.ts';
 import { tellFaults } from '../run/run-cell.ts';
 import { runDrill } from '../run/run-drill.ts';
+import { engineOf } from '../run/start-event.ts';
 import { withLongerElections } from '../run/with-longer-elections.ts';
+import type { Announce } from '../docker/engine.ts';
 import { machineOf } from '../docker/machine.ts';
 import { contentDigest } from '../docker/images/from-directory.ts';
 import { withImports } from '../run/import-file.ts';
@@ -84,9 +87,10 @@ async function run(flags: RunFlags): Promise<number> {
 async function runOne(
   flags: RunFlags,
   { seed, timeoutMs, operations, output }: SettledRun,
-  { id, cell, notices, spec: own, ...versions }: SettledCell,
+  settledCell: SettledCell,
   members?: readonly SurveyedMember[],
 ): Promise<number> {
+  const { id, cell, notices } = settledCell;
   const reporter = createReporters(flags.reporter, {
     screen,
     environment: process.env,
@@ -97,18 +101,11 @@ async function runOne(
   const announce = printSteps(process.stderr);
   const rules =
     flags.alerts === undefined ? undefined : readRules(flags.alerts, flags['only-alert']);
-  const {
-    engine,
-    toolbox,
-    images: found,
-  } = await prepareEngine(process.env, flags, announce, members ? [] : [versions]);
-  const [images = imagesOf(members ?? [])] = found;
-  const apiServer = cell.kubernetes && (await ensureApiServer({ engine, announce }));
-  const spec = members ? specOf(members) : own;
-  const shared = members && {
-    members,
-    rules: { allowQuorumLoss: flags['allow-quorum-loss'] },
-  };
+  const cluster = members
+    ? await prepareExternal(members, flags, announce)
+    : await prepareNew(settledCell, flags, announce);
+  const { spec, images, laterImages } = cluster;
+  const engine = engineOf(cluster);
   const alerts = rules && (await alertsPlan(rules, flags, engine, announce));
   const name = runName(cell.drill);
   const folder = join(output, name);
@@ -118,23 +115,17 @@ async function runOne(
     run: name,
     folder,
     cell: withLongerElections(members ? { ...cell, isExternal: true } : cell, spec),
-    spec,
-    engine,
-    ...(shared && { shared }),
-    ...images,
-    toolbox,
-    ...(apiServer && { apiServer }),
+    ...cluster,
     timeoutMs: timeoutMs + warmUpMs(rules?.alerts ?? []),
     operations,
     ...(alerts && { alerts }),
     keep: flags.keep,
-    keepData: !shared && (flags['keep-data'] || cell.scenario.definition.keepsData === true),
     invocation: {
       command: reproduce(flags, {
         cell,
         seed,
         timeoutMs,
-        images: images.laterImages.length > 0 ? [] : images.images,
+        images: laterImages.length > 0 ? [] : images,
       }),
       seed,
       cell: id,
@@ -160,4 +151,31 @@ async function runOne(
   });
   reporter.onDone?.();
   return exitCode;
+}
+
+/** Installs and starts nothing: this machine may be a member of the cluster. */
+async function prepareExternal(
+  members: readonly SurveyedMember[],
+  flags: RunFlags,
+  announce: Announce,
+) {
+  const docker = await sidecarEngineFor(members, announce);
+  const rules = { allowQuorumLoss: flags['allow-quorum-loss'] };
+  return { spec: specOf(members), ...imagesOf(members), shared: { members, rules, docker } };
+}
+
+async function prepareNew(
+  { cell, spec, ...versions }: SettledCell,
+  flags: RunFlags,
+  announce: Announce,
+) {
+  const {
+    engine,
+    toolbox,
+    images: [images],
+  } = await prepareEngine(process.env, flags, announce, [versions]);
+  if (images === undefined) throw new Error('the images of the run are missing');
+  const apiServer = cell.kubernetes && (await ensureApiServer({ engine, announce }));
+  const keepData = flags['keep-data'] || cell.scenario.definition.keepsData === true;
+  return { spec, ...images, engine, toolbox, keepData, ...(apiServer && { apiServer }) };
 }

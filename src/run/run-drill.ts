@@ -32,21 +32,31 @@ import { UndoStack } from '../lib/undo-stack.ts';
 import pTimeout from 'p-timeout';
 
 /** Everything that a run needs, checked before it starts. */
-export interface DrillRun {
+export type DrillRun = RunSettings & (OnNewCluster | OnExternalCluster);
+
+export interface OnNewCluster {
+  readonly engine: Engine;
+  readonly toolbox: string;
+  /** The image of the API servers, with `--kubernetes`. */
+  readonly apiServer?: string;
+  /** Save the data of all members if the run fails. */
+  readonly keepData?: boolean;
+  readonly shared?: undefined;
+}
+
+export interface OnExternalCluster {
+  readonly shared: Pick<Attachment, 'members' | 'rules' | 'docker'>;
+}
+
+interface RunSettings {
   readonly run: string;
   /** Created by the run. */
   readonly folder: string;
   readonly cell: Cell;
   readonly spec: ClusterSpec;
-  readonly engine: Engine;
   readonly images: readonly [EtcdImage, ...EtcdImage[]];
-  /** The running cluster to use, instead of a new one. */
-  readonly shared?: Pick<Attachment, 'members' | 'rules'>;
   /** Versions that members change to during the drill. */
   readonly laterImages: readonly EtcdImage[];
-  readonly toolbox: string;
-  /** The image of the API servers, with `--kubernetes`. */
-  readonly apiServer?: string;
   readonly invocation: Invocation;
   readonly timeoutMs: number;
   /** The load runs on after the drill until it has sent this many operations. */
@@ -54,8 +64,6 @@ export interface DrillRun {
   /** Alert rules to evaluate during the drill. */
   readonly alerts?: AlertsPlan;
   readonly keep: boolean;
-  /** Save the data of all members if the run fails. */
-  readonly keepData?: boolean;
   /** Shown before the run. */
   readonly notices: readonly string[];
   readonly drillVersion: string;
@@ -93,7 +101,7 @@ export async function runDrill(plan: DrillRun): Promise<Outcome> {
   const timeline = conducted.kind === 'done' ? (rejections.first() ?? conducted) : conducted;
   if (timeline.kind === 'failed') log.error({ err: timeline.error }, 'the timeline failed');
   // Containers with data to keep stay until the run is judged.
-  const removing = plan.keepData ? undefined : unwound(removal, log);
+  const removing = !plan.shared && plan.keepData ? undefined : unwound(removal, log);
   const concluded = await conclude(plan, recorder, checker, timeline, notUndone);
   return correct(plan, concluded, await (removing ?? unwound(removal, log)));
 }
@@ -154,10 +162,10 @@ async function perform(
   { signal, fail, onStep }: Course,
 ): Promise<TimelineEnd> {
   const { nowMs, write } = recorder;
-  const { cell, engine, spec, images, toolbox } = plan;
+  const { cell, spec, images } = plan;
   const logFolder = join(plan.folder, 'logs');
   const identity = { run: plan.run, drill: cell.drill };
-  const place = { engine, identity, spec, images, toolbox, logFolder };
+  const place = { identity, spec, images, logFolder };
   const start = { ...place, log, nowMs, write, undo, removal, signal, fail };
   const keepIfAsked = async (members: readonly Member[], keep: () => Promise<void>) => {
     if (!plan.keep) return;
@@ -167,36 +175,40 @@ async function perform(
   };
   const { scenario } = cell;
   if (scenario.kind === 'bare-scenario') {
+    if (plan.shared) throw new DrillError(`${cell.drill} needs a cluster that drill starts.`);
     const { credentials } = scenario;
+    const { engine, toolbox } = plan;
     const prepared = await performStep({ title: 'create the members' }, recorder, () =>
-      prepareCluster({ ...start, credentials }),
+      prepareCluster({ ...start, engine, toolbox, credentials }),
     );
     await keepIfAsked(prepared.members, prepared.keep);
     await scenario.timeline(bareStage(prepared, recorder, signal, onStep));
     return { kind: 'done' };
   }
-  const { shared } = plan;
-  const title = shared ? 'Attach to the cluster' : startStep;
+  const title = plan.shared ? 'Attach to the cluster' : startStep;
   const { cluster, keep } = await performStep({ title }, recorder, async () => {
-    const opening = shared
-      ? attachCluster({ ...start, ...shared }).then((attached) => ({
+    const opening = plan.shared
+      ? attachCluster({ ...start, ...plan.shared }).then((attached) => ({
           cluster: attached,
           keep: nothing,
         }))
-      : startCluster(start);
-    const [started] = await allSettled([opening, loadStockClient()]);
-    return started;
+      : startCluster({ ...start, engine: plan.engine, toolbox: plan.toolbox });
+    const [opened] = await allSettled([opening, loadStockClient()]);
+    return opened;
   });
   await keepIfAsked(cluster.members, keep);
-  if (plan.keepData)
+  const started = plan.shared ? undefined : plan;
+  if (started?.keepData)
     removal.defer('save the data of the members', async () => {
       const end = recorder.events.findLast((event) => event.type === 'run.ended');
       if (end?.exitCode !== exitCode.violated && end?.exitCode !== exitCode.notRemoved) return;
-      for (const message of await keepData(engine, cluster.members, plan.folder))
+      for (const message of await keepData(started.engine, cluster.members, plan.folder))
         write({ type: 'warning', t: nowMs(), message });
     });
-  const served = { engine, identity, logFolder, recorder, undo, signal };
-  const kubernetes = plan.apiServer && (await startApiServers(plan.apiServer, cluster, served));
+  const served = { identity, logFolder, recorder, undo, signal };
+  const kubernetes =
+    started?.apiServer &&
+    (await startApiServers(started.apiServer, cluster, { ...served, engine: started.engine }));
   checker.start();
   const { operations, laterImages, folder, alerts } = plan;
   const course = { folder, recorder, undo, signal, operations, onStep };

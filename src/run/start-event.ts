@@ -1,16 +1,18 @@
 import { isBuiltIn } from '../assertions/registry.ts';
 import { timeoutsOf } from '../cluster/attached/member-timeouts.ts';
 import { sizeWarning } from '../cluster/spec.ts';
+import type { Engine } from '../docker/engine.ts';
 import { formatDuration } from '../lib/duration.ts';
 import { nameList } from '../lib/listed.ts';
 import type { JournalEvent } from '../record/journal/events.ts';
 import { asJson, journalSchema } from '../record/journal/events.ts';
 import { checksOf } from './judge.ts';
-import type { DrillRun } from './run-drill.ts';
+import type { DrillRun, OnExternalCluster, OnNewCluster } from './run-drill.ts';
 
 /** The first event of the journal: what runs, with which settings and versions. */
 export function startEvent(plan: DrillRun, t: number): JournalEvent {
-  const { cell, spec, engine } = plan;
+  const { cell, spec } = plan;
+  const engine = engineOf(plan);
   const images = [...plan.images, ...plan.laterImages];
   const warning = sizeWarning(spec.members);
   const unread = (plan.shared?.members ?? []).filter(
@@ -56,8 +58,8 @@ export function startEvent(plan: DrillRun, t: number): JournalEvent {
       etcd: [...versions].join(', '),
       // One for each version, or for each member if two builds have the same version.
       etcdSource: (distinct.length > versions.size ? sources : distinct).join(', '),
-      engine: `Docker ${engine.version}`,
-      kernel: engine.kernel,
+      engine: engine ? `Docker ${engine.version}` : 'not used',
+      kernel: engine?.kernel ?? 'not used',
     },
     assertions: checksOf(cell).map(({ assertion, general }) => ({
       name: assertion.name,
@@ -75,3 +77,7 @@ export function startEvent(plan: DrillRun, t: number): JournalEvent {
     notices,
   };
 }
+
+/** Undefined for an external cluster without containers. */
+export const engineOf = (cluster: OnNewCluster | OnExternalCluster): Engine | undefined =>
+  cluster.shared ? cluster.shared.docker?.engine : cluster.engine;

@@ -107,6 +107,18 @@ test('drills break a running cluster, while another application loses nothing', 
   expect((await onEngine()).filter((line) => line.includes('-net-'))).toEqual([]);
 });
 
+test('a cluster behind client ports needs no Docker', async () => {
+  const env = { DOCKER_HOST: `unix://${join(folder.path, 'no-engine.sock')}` };
+  const ports = join(folder.path, 'ports.yaml');
+  const endpoints = clients.map(({ target }) => target.address).join(',');
+  const attached = await drill(['attach', '--endpoints', endpoints, '--save', ports], { env });
+  expect(attached.exitCode, attached.stderr).toBe(0);
+  await using run = await startRun(['steady-state', '--short', '--on', ports], { env });
+  const { stdout } = await run.ended;
+  expect(run.json().versions.engine).toBe('not used');
+  expect(stdout).toContain('All members agree');
+});
+
 test('faults that take the quorum away, and containers of other members, are refused', async () => {
   const words = ['--short', '--on', file, '--yes', '--without-backup'];
   const all = await drill(['run', 'kill', '--set', 'mode=all', ...words]);

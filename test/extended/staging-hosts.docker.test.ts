@@ -13,8 +13,10 @@ const folder = temporaryFolder();
 const file = join(folder.path, 'staging.yaml');
 let hosts: StagingHosts;
 let clients: EtcdClient[] = [];
-/** Runs `drill` with an `ssh` that knows the hosts. */
-const onHosts = (...words: string[]) => drill(words, { env: hosts.env, cwd: folder.path });
+const withoutDocker = { DOCKER_HOST: `unix://${join(folder.path, 'no-engine.sock')}` };
+/** Runs `drill` with an `ssh` that knows the hosts, on a machine without Docker. */
+const onHosts = (...words: string[]) =>
+  drill(words, { env: { ...hosts.env, ...withoutDocker }, cwd: folder.path });
 
 beforeAll(async () => {
   hosts = await startStagingHosts('staging');

@@ -4,10 +4,10 @@ import { attachRun } from '../../cluster/pods/attach-run.ts';
 import { openGuardian } from '../../cluster/guardian.ts';
 import { attachCluster, type Attachment } from '../../cluster/attached/attach-cluster.ts';
 import { requirePossible } from '../../cluster/attached/guard-faults.ts';
+import { sidecarEngineFor } from '../../cluster/attached/sidecar-engine.ts';
 import type { SurveyedMember } from '../../cluster/attached/survey.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { printSteps } from '../../docker/setup/print-steps.ts';
-import { prepareEngine } from '../prepare-engine.ts';
 import { agree, membersIn, requireRoom, specOf } from '../shared-cluster.ts';
 import { resolveTargets } from '../../cluster/targets.ts';
 import { connectEngine } from '../../docker/connect-engine.ts';
@@ -39,7 +39,6 @@ const removalMs = 10_000;
  * if this process dies, it is reverted within 10 s.
  */
 export async function injectByHand(settled: SettledFault): Promise<ExitCode> {
-  const engine = await connectEngine({ env: process.env });
   const members = isClusterFile(settled.on) ? await membersIn(settled.on) : undefined;
   if (members) {
     if (settled.dryRun)
@@ -67,7 +66,7 @@ export async function injectByHand(settled: SettledFault): Promise<ExitCode> {
   const owner = `h${randomBytes(3).toString('hex')}`;
   const startedAt = performance.now();
   let hasRecovered = true;
-  let run: string | undefined;
+  let own: LiveRun | undefined;
   try {
     const context = {
       log: pino({ level: 'silent' }),
@@ -83,8 +82,7 @@ export async function injectByHand(settled: SettledFault): Promise<ExitCode> {
         })
       : await attachRun({
           ...context,
-          engine,
-          run: (run = await liveRun(engine, settled.on)),
+          ...(own = await liveRun(settled.on)),
           owner,
           heldAtMostMs: settled.holdMs + graceMs,
           temporary: settled.dryRun,
@@ -114,9 +112,9 @@ export async function injectByHand(settled: SettledFault): Promise<ExitCode> {
     lost.abort();
   } finally {
     await unwind(undo).catch(async (error: unknown) => {
-      if (run === undefined || !(await isRemoved(engine, run))) throw error;
+      if (own === undefined || !(await isRemoved(own))) throw error;
       throw new DrillError(
-        `Run ${run} was removed. Nothing is left to revert.`,
+        `Run ${own.run} was removed. Nothing is left to revert.`,
         exitCode.inconclusive,
       );
     });
@@ -132,11 +130,9 @@ async function attachShared(
   owner: string,
   context: Pick<Attachment, 'log' | 'nowMs' | 'write' | 'undo' | 'signal' | 'fail'>,
 ): Promise<Cluster> {
-  const { engine, toolbox } = await prepareEngine(process.env, {}, printSteps(process.stderr));
   return attachCluster({
     ...context,
-    engine,
-    toolbox,
+    docker: await sidecarEngineFor(members, printSteps(process.stderr)),
     identity: { run: `fault-${owner}`, drill: 'fault' },
     spec: specOf(members),
     removal: context.undo,
@@ -145,14 +141,21 @@ async function attachShared(
   });
 }
 
-async function liveRun(engine: Engine, name: string): Promise<string> {
+/** A cluster that drill started. */
+interface LiveRun {
+  readonly engine: Engine;
+  readonly run: string;
+}
+
+async function liveRun(name: string): Promise<LiveRun> {
+  const engine = await connectEngine({ env: process.env });
   const { run, state } = findRun(await listRuns(engine), name);
-  if (state !== 'dead') return run;
+  if (state !== 'dead') return { engine, run };
   throw new DrillError(`Run ${run} has crashed. Remove it with ${advice`clean ${run}`}.`);
 }
 
 /** `drill down` may still be at work. An engine that does not answer proves nothing. */
-const isRemoved = (engine: Engine, run: string): Promise<boolean> =>
+const isRemoved = ({ engine, run }: LiveRun): Promise<boolean> =>
   retryWithin(removalMs, async () => {
     if ((await listRuns(engine)).some((each) => each.run === run)) throw new Error(`${run} exists`);
     return true;

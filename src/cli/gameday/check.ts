@@ -84,9 +84,9 @@ async function findingsOn(plan: Plan): Promise<Precondition[]> {
   ];
 }
 
-/** Only backups and pauses need no Docker Engine. */
+/** On an external cluster, only rehearsals and exercises start a cluster. Members in containers need the engine to be found. */
 async function engineFindings({ cluster, stages }: Plan): Promise<Precondition[]> {
-  if (typeof cluster === 'string' && stages.every(({ backup, pause }) => backup ?? pause))
+  if (typeof cluster === 'string' && !stages.some(({ rehearse, exercise }) => rehearse ?? exercise))
     return [];
   const problem = await connectEngine({ env: process.env }).then(() => undefined, messageOf);
   return [{ what: 'Docker Engine', problem }];

@@ -24,9 +24,12 @@ import { guarded } from './guard-faults.ts';
 import { isOutOfReach } from './limits.ts';
 import { lockCluster } from './lock-cluster.ts';
 import { type QuorumGuard, quorumGuard } from './quorum-guard.ts';
+import type { SidecarEngine } from './sidecar-engine.ts';
 import type { SurveyedMember } from './survey.ts';
 
-export interface Attachment extends Omit<ClusterStart, 'images'> {
+export interface Attachment extends Omit<ClusterStart, 'images' | keyof SidecarEngine> {
+  /** Undefined if no member runs in a container. */
+  readonly docker: SidecarEngine | undefined;
   readonly members: readonly SurveyedMember[];
   /** What the owner of the cluster allows. */
   readonly rules: { readonly allowQuorumLoss: boolean };
@@ -34,20 +37,20 @@ export interface Attachment extends Omit<ClusterStart, 'images'> {
 
 /** What the members of an attached cluster have in common. */
 export interface MemberAttachment extends Attachment {
-  readonly tools: ToolsOpener;
-  readonly guardian: Guardian;
   readonly quorum: QuorumGuard;
   readonly starts: Starts;
 }
 
+/** What its members in containers need besides. */
+export interface ContainerAttachment extends SidecarEngine {
+  readonly tools: ToolsOpener;
+  readonly guardian: Guardian;
+}
+
 /** Attaches to a running cluster that drill did not start. Its members stay as they are. */
 export async function attachCluster(attachment: Attachment): Promise<Cluster> {
-  const { engine, identity, undo, removal, nowMs, write, signal, rules, spec } = attachment;
-  removal.defer(`remove the sidecars of ${identity.run}`, async () => {
-    await removeRun(engine, identity.run);
-  });
-  const tools = toolsOf({ ...attachment, holder: guestLeaseHolder, onLost: warnLost(attachment) });
-  const guardian = openGuardian();
+  const { docker, identity, undo, nowMs, write, signal, rules, spec } = attachment;
+  const containers = docker && prepareContainers(attachment, docker);
   const voters = attachment.members.filter(({ info }) => !info.isLearner).map(({ name }) => name);
   const absent = (attachment.members[0]?.listed ?? [])
     .filter((info) => neverStarted(info) && !info.isLearner)
@@ -59,13 +62,14 @@ export async function attachCluster(attachment: Attachment): Promise<Cluster> {
     spec.electionMs,
   );
   const starts = trackStarts((): Member[] => voting, quorum, attachment);
-  const shared = { ...attachment, tools, guardian, quorum, starts };
+  const shared = { ...attachment, quorum, starts };
   const attach = (found: SurveyedMember): Promise<Member> => {
     const { host, container, lacks } = found;
     if (isOutOfReach(lacks)) return attachEndpoint(found, attachment);
     if (host !== undefined) return attachHost(found, host, shared);
-    if (container === undefined) return attachEndpoint(found, attachment);
-    return attachContainer(found, container, shared);
+    if (container === undefined || containers === undefined)
+      return attachEndpoint(found, attachment);
+    return attachContainer(found, container, { ...shared, ...containers });
   };
   const members = await allSettled(attachment.members.map(attach));
   const warn = (message: string): void => write({ type: 'warning', t: nowMs(), message });
@@ -119,6 +123,20 @@ export async function attachCluster(attachment: Attachment): Promise<Cluster> {
   };
   const recoversWithinMs = withElection(cluster, 15_000);
   return guarded({ ...cluster, converges }, attachment.members, quorum, recoversWithinMs);
+}
+
+function prepareContainers(attachment: Attachment, docker: SidecarEngine): ContainerAttachment {
+  const { identity, removal } = attachment;
+  removal.defer(`remove the sidecars of ${identity.run}`, async () => {
+    await removeRun(docker.engine, identity.run);
+  });
+  const tools = toolsOf({
+    ...attachment,
+    ...docker,
+    holder: guestLeaseHolder,
+    onLost: warnLost(attachment),
+  });
+  return { ...docker, tools, guardian: openGuardian() };
 }
 
 const stoppedAnswering = ({ name, clientAddress }: Member): DrillError =>

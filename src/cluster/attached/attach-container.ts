@@ -10,7 +10,7 @@ import type { Member } from '../member.ts';
 import { openMemberLog, outputOf } from '../member-log.ts';
 import { createMember } from '../pods/create-member.ts';
 import type { Pod } from '../pods/pod.ts';
-import type { Attachment, MemberAttachment } from './attach-cluster.ts';
+import type { Attachment, ContainerAttachment, MemberAttachment } from './attach-cluster.ts';
 import { dataFolderOf, clientListenersOf } from './etcd-settings.ts';
 import { inspectMember, reach } from './find-containers.ts';
 import { guardStop } from './guard-faults.ts';
@@ -30,7 +30,7 @@ const findProcessName = 'pgrep -x etcd >/dev/null && echo etcd || cat /proc/1/co
 export async function attachContainer(
   found: SurveyedMember,
   id: string,
-  attachment: MemberAttachment,
+  attachment: MemberAttachment & ContainerAttachment,
 ): Promise<Member> {
   const { engine, undo, logFolder, nowMs, write, tools, guardian, quorum, starts } = attachment;
   const { name, info, status, target } = found;
@@ -113,7 +113,7 @@ async function joinDisk(
   { name: member, lacks, invocation }: SurveyedMember,
   inspected: Docker.ContainerInspectInfo,
   etcd: Docker.Container,
-  context: Attachment & Pick<SidecarContext, 'onLost'>,
+  context: Attachment & SidecarContext,
 ): Promise<DiskTarget | undefined> {
   if ((lacks.disk ?? lacks.start) !== undefined) return undefined;
   const { name, session } = await beginDisposable(

@@ -1,6 +1,5 @@
 import type Docker from 'dockerode';
 import type { Engine } from '../../docker/engine.ts';
-import { ensureToolbox } from '../../docker/images/ensure-toolbox.ts';
 import { runOnce } from '../../docker/run-once.ts';
 import { DrillError, messageOf } from '../../lib/errors.ts';
 import { confined } from '../pods/confined.ts';
@@ -9,6 +8,7 @@ import { guestRuns } from './guest-runs.ts';
 import { endHostLease } from './host-lease.ts';
 import type { Place } from './identify-members.ts';
 import { borrowsNetwork, clearNetwork } from './kept-network.ts';
+import { sidecarImage } from './sidecar-engine.ts';
 import { openHostShell } from './ssh.ts';
 
 /**
@@ -86,7 +86,7 @@ async function clearLeftovers(engine: Engine, { host, container }: Place): Promi
   if (!network && !processes) return;
   const script = [network && clearNetwork, processes && 'pkill -CONT -x etcd || [ $? -eq 1 ]'];
   const { status, output } = await runOnce(engine, {
-    image: await ensureToolbox({ engine, announce: (_, task) => task() }),
+    image: await sidecarImage(engine, (_, task) => task()),
     command: ['sh', '-c', script.filter(Boolean).join('\n')],
     hostConfig: {
       ...confined,

@@ -2,7 +2,6 @@ import type Docker from 'dockerode';
 import { connectEngine } from '../../docker/connect-engine.ts';
 import { docker } from '../../docker/docker-errors.ts';
 import type { Announce } from '../../docker/engine.ts';
-import { ensureToolbox } from '../../docker/images/ensure-toolbox.ts';
 import { runOnce } from '../../docker/run-once.ts';
 import { isAfterStart } from '../../etcd/diagnosis/edited.ts';
 import { forgottenLearners } from '../../etcd/diagnosis/forgotten-learners.ts';
@@ -33,6 +32,7 @@ import { type PeerTraffic, peerTrafficOf, peerUrlOf, whyMissPeers } from './peer
 import { invocationOf, readInvocation } from './read-invocation.ts';
 import { readScriptTimes } from './read-process.ts';
 import { forcedStart, mayStartOtherwise } from './unit-start.ts';
+import { sidecarImage } from './sidecar-engine.ts';
 import { openHostShell } from './ssh.ts';
 
 /** A member, how it runs, and what drill can do to it. */
@@ -182,7 +182,7 @@ async function surveyContainer(
   const container = engine.docker.getContainer(id);
   const info = await docker(engine, `find the container ${id}`, () => container.inspect());
   const name = info.Name.slice(1);
-  const image = await ensureToolbox({ engine, announce });
+  const image = await sidecarImage(engine, announce);
   const runWith = async (more: Docker.HostConfig, script: string) => {
     const hostConfig = {
       ...confined,

@@ -1,6 +1,7 @@
 import { DrillError } from '../../lib/errors.ts';
 import { engineErrorText } from '../docker-errors.ts';
 import { proxyArguments } from '../proxy-arguments.ts';
+import { hasProgram } from '../setup/run-program.ts';
 import { buildImage } from './build-image.ts';
 import type { ImageContext } from './etcd-image.ts';
 import { pullImage } from './from-registry.ts';
@@ -27,6 +28,12 @@ export async function buildDebianImage(
   try {
     return await fromDockerfile(context, image);
   } catch (first) {
+    if (context.mayInstall === false && !hasProgram('mmdebstrap'))
+      throw new DrillError(
+        `Cannot build ${image.tag} from ${image.base}: ${engineErrorText(first)}. Fix that, or install mmdebstrap, which needs no registry.`,
+        undefined,
+        first,
+      );
     return bootstrap().catch((second: unknown) => {
       const message = [
         `Cannot build ${image.tag}. Fix one of the two ways:`,

@@ -6,6 +6,8 @@ import { probeEtcdVersion } from './probe-etcd-version.ts';
 export interface ImageContext {
   readonly engine: Engine;
   readonly announce: Announce;
+  /** No package is installed on this machine to build an image from Debian packages. */
+  readonly mayInstall?: false;
 }
 
 export interface EtcdRecipe {

@@ -1,0 +1,27 @@
+import { connectEngine } from '../../docker/connect-engine.ts';
+import type { Announce, Engine } from '../../docker/engine.ts';
+import { ensureToolbox } from '../../docker/images/ensure-toolbox.ts';
+
+/** The engine that runs the containers of an external cluster, and the image of drill's sidecars there. */
+export interface SidecarEngine {
+  readonly engine: Engine;
+  readonly toolbox: string;
+}
+
+/** Undefined if no member runs in a container: hosts and client ports need no Docker. */
+export async function sidecarEngineFor(
+  members: readonly {
+    readonly host?: string | undefined;
+    readonly container?: string | undefined;
+  }[],
+  announce: Announce,
+): Promise<SidecarEngine | undefined> {
+  if (members.every(({ host, container }) => host !== undefined || container === undefined))
+    return undefined;
+  const engine = await connectEngine({ env: process.env });
+  return { engine, toolbox: await sidecarImage(engine, announce) };
+}
+
+/** This machine may be a member of the cluster, so no package is installed to build the image. */
+export const sidecarImage = (engine: Engine, announce: Announce): Promise<string> =>
+  ensureToolbox({ engine, announce, mayInstall: false });
