@@ -102,6 +102,9 @@ function judge(run: RecordedRun): Findings {
   });
   const omitted = [
     ...others,
+    ...(finals.some(({ onlyOwnKeys }) => onlyOwnKeys)
+      ? ['keys outside drill/ (too large to hash)']
+      : []),
     ...(finals.some(({ notListed }) => notListed) ? ['users', 'leases'] : []),
   ];
   const apart = omitted.length === 0 ? '' : `. Not compared: ${listed(omitted)}`;

@@ -2,12 +2,12 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { Member } from '../cluster/member.ts';
 import type { MemberInfo } from '../etcd/admin-answers.ts';
 import { compareUnhashed } from '../etcd/compare-unhashed.ts';
-import { hashInTurn } from '../etcd/hash-in-turn.ts';
 import { agreeWithinMs } from '../facts/load-end.ts';
 import { messageOf } from '../lib/errors.ts';
 import type { JournalEvent } from '../record/journal/events.ts';
+import { hashExternal } from './hash-external.ts';
 
-type Voter = Pick<Member, 'name' | 'admin' | 'health'>;
+type Voter = Pick<Member, 'name' | 'admin' | 'client' | 'health'>;
 
 const betweenRoundsMs = 200;
 
@@ -30,7 +30,7 @@ export async function observeFinalState(
     await pause(betweenRoundsMs);
     states = await Promise.all(voters.map(read));
   }
-  const hashes = cluster.isShared ? await hashInTurn(voters) : [];
+  const hashes = cluster.isShared ? await hashExternal(voters) : [];
   // Members that disagree already, or do not answer, would only delay the result.
   const lacking =
     cluster.isShared && agree(states)
@@ -90,7 +90,7 @@ async function finalState({ admin, health }: Voter): Promise<FinalState> {
   }
 }
 
-/** Of a shared cluster, whose data changes all the time: `hashInTurn` compares it. */
+/** Of a shared cluster, whose data changes all the time: `hashExternal` compares it. */
 async function sharedState({ admin, health }: Voter): Promise<FinalState> {
   try {
     const { revision, raftTerm: term, leader = '' } = await admin.status();

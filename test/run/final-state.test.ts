@@ -12,6 +12,7 @@ import {
   HashKVResponseSchema,
   LeaseLeasesResponseSchema,
   MemberListResponseSchema,
+  RangeResponseSchema,
   StatusResponseSchema,
 } from '../../src/etcd/proto/etcd_pb.js';
 import type { JournalEvent } from '../../src/record/journal/events.ts';
@@ -24,6 +25,9 @@ interface Told {
   readonly revisionOf?: (member: string, asked: number) => number;
   readonly hashOf?: (member: string, request: HashKVRequest, asked: number) => FakeAnswer;
   readonly usersOf?: (member: string) => FakeAnswer;
+  /** The value of the only key of drill. */
+  readonly ownValueOf?: (member: string) => string;
+  readonly inUseBytes?: number;
   readonly isShared?: boolean;
   readonly isHealthy?: (asked: number) => boolean;
 }
@@ -32,6 +36,8 @@ async function observe({
   revisionOf = () => 11,
   hashOf,
   usersOf,
+  ownValueOf,
+  inUseBytes = 0,
   isShared = false,
   isHealthy = () => true,
 }: Told) {
@@ -43,14 +49,23 @@ async function observe({
         if (method === 'HashKV' && hashOf)
           return hashOf(name, fromBinary(HashKVRequestSchema, request), ++asked.HashKV);
         if (method === 'UserList' && usersOf) return usersOf(name);
+        if (method === 'Range' && ownValueOf)
+          return answer(RangeResponseSchema, {
+            kvs: [{ key: Buffer.from('drill/a'), value: Buffer.from(ownValueOf(name)) }],
+          });
         if (method !== 'Status') return others[method]!();
         const revision = BigInt(revisionOf(name, ++asked.Status));
-        return answer(StatusResponseSchema, { header: { revision }, leader: 1n });
+        return answer(StatusResponseSchema, {
+          header: { revision },
+          leader: 1n,
+          dbSizeInUse: BigInt(inUseBytes),
+        });
       });
       opened.use(etcd);
       const client = opened.use(openClient({ member: name, address: etcd.address }));
       return {
         name,
+        client,
         admin: openAdmin(client),
         health: async () => ({ healthy: isHealthy(++asked.health) }),
       };
@@ -108,7 +123,7 @@ describe('a cluster that others write to', () => {
     const hashOf: Told['hashOf'] = (_, { revision }) => hashed(Number(revision));
     expect(await observe({ isShared: true, revisionOf, hashOf })).toMatchObject({
       status: 'held',
-      summary: 'All members agree at revision 21',
+      summary: 'All members agree at revision 31',
     });
   });
 
@@ -118,6 +133,26 @@ describe('a cluster that others write to', () => {
       status: 'violated',
       summary: 'Members disagree: m1 and m2 with hash 37, m3 with hash 4',
     });
+  });
+
+  test.for([
+    [2 ** 28, 3, ''],
+    [2 ** 28 + 1, 0, '. Not compared: keys outside drill/ (too large to hash)'],
+  ] as const)('with %i bytes in use is hashed %i times', async ([inUseBytes, times, omitted]) => {
+    let hashes = 0;
+    const hashOf = () => ((hashes += 1), hashed(37));
+    const verdict = await observe({ isShared: true, inUseBytes, hashOf, ownValueOf: () => 'a' });
+    expect(verdict).toMatchObject({
+      status: 'held',
+      summary: `All members agree at revision 11${omitted}`,
+    });
+    expect(hashes).toBe(times);
+  });
+
+  test('fails if it is too large to hash, and a member has another value for a key of drill', async () => {
+    const ownValueOf = (member: string) => (member === 'm3' ? 'b' : 'a');
+    const verdict = await observe({ isShared: true, inUseBytes: 2 ** 32, ownValueOf });
+    expect(verdict.status).toBe('violated');
   });
 
   test('fails if a member lacks a user, which is in no hash', async () => {
@@ -133,7 +168,7 @@ describe('a cluster that others write to', () => {
     const usersOf = () => ({ code: 7, details: 'etcdserver: permission denied' });
     expect(await observe({ isShared: true, revisionOf, usersOf })).toMatchObject({
       status: 'held',
-      summary: 'All members agree at revision 21. Not compared: users and leases',
+      summary: 'All members agree at revision 31. Not compared: users and leases',
     });
   });
 

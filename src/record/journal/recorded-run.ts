@@ -80,6 +80,8 @@ const finalState = z.object({
   /** Why it has no hash. */
   notHashed: z.string().optional(),
   hashRevision: revision.optional(),
+  /** The database of an external cluster was too large to hash. */
+  onlyOwnKeys: z.boolean().optional(),
   compactRevision: revision.default(0),
   healthy: z.boolean().default(true),
   members: list.optional(),
