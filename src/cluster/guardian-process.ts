@@ -1,6 +1,7 @@
 import { createInterface } from 'node:readline';
 import { setTimeout as pause } from 'node:timers/promises';
 import { connectEngine } from '../docker/connect-engine.ts';
+import { removeMarks } from './attached/stop-marks.ts';
 
 /** See `guardian.ts`. The input ends when drill ends, however that happens. */
 const attempts = 3600;
@@ -13,7 +14,7 @@ for await (const line of createInterface({ input: process.stdin })) {
   else held.delete(container);
   process.stdout.write('ok\n');
 }
-await Promise.all([...held].map(start));
+await Promise.allSettled([...held].map(start));
 
 /** The engine may be on another host, which cannot be reached for a while. */
 async function start(id: string): Promise<void> {
@@ -25,7 +26,8 @@ async function start(id: string): Promise<void> {
         (error: { statusCode?: number }) => error.statusCode,
       );
     // Running, or removed meanwhile.
-    if (status === 204 || status === 304 || status === 404) return;
+    if (status === 204 || status === 304 || status === 404)
+      return removeMarks(await connectEngine({ env: process.env }), id);
     await pause(betweenMs);
   }
 }

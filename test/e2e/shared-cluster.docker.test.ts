@@ -156,7 +156,29 @@ test('a killed member starts again after `kill -9` of drill', async () => {
     healsWithinMs,
     async () => (await running()) === 3 || undefined,
   );
+  await until('the mark of the stop to be removed', healsWithinMs, async () =>
+    (await docker(['volume', 'ls', '-q', '--filter', `name=${run.name}`])) === '' || undefined,
+  );
   await drill(['clean', run.name]);
+});
+
+test('`fault heal --all` starts the member that drill stopped, and no other', async () => {
+  const [byDrill = '', byHand = ''] = containers;
+  const flags = ['--target', memberName('etcd1'), '--for', '60s', '--yes', '--without-backup'];
+  await using fault = startDrill(['fault', 'inject', 'kill', '--on', file, ...flags]);
+  await until('the fault', 60_000, () => fault.says('verified') || undefined);
+  // As if its machine were out of reach.
+  fault.signal('SIGSTOP');
+  await docker(['kill', byHand]);
+  const { exitCode, stdout, stderr } = await drill(['fault', 'heal', '--all', '--on', file]);
+  const count = await running();
+  await docker(['start', byHand]);
+  expect(exitCode, stderr).toBe(0);
+  expect(stdout.split('\n').slice(0, 2)).toEqual([
+    `${byDrill}: started`,
+    `${byHand}: stopped, but not by drill. If it should run: \`docker start ${byHand}\``,
+  ]);
+  expect(count).toBe(2);
 });
 
 /** A game day that stops a follower for a minute. */

@@ -19,7 +19,7 @@ export default command({
   flags: {
     fault: flag.argument('FAULT', 'Id of a fault; see `drill fault list --on RUN`'),
     on: flag.text('RUN', 'Choose the run, or a file of `drill attach`', { required: true }),
-    all: flag.switch("Revert drill's faults, resume paused members and start stopped ones"),
+    all: flag.switch('Revert all faults of drill, and start the members that it stopped'),
   },
   run: async ({ fault, on, all }) => {
     if ((fault === undefined) !== all)

@@ -20,6 +20,7 @@ import { joinMember, type JoinedSidecar, type SidecarContext } from './joined-si
 import { clearNetwork, keptNetwork } from './kept-network.ts';
 import { findOwnDisk } from './own-disk.ts';
 import { peerAddressOf, peerUrlOf } from './peer-address.ts';
+import { markStopped } from './stop-marks.ts';
 import type { SurveyedMember } from './survey.ts';
 import { withoutRequests } from './without-requests.ts';
 
@@ -88,7 +89,9 @@ export async function attachContainer(
     Promise.reject(
       new DrillError(`drill does not change the settings of ${name}, because it did not start it.`),
     );
-  return beginDisposable(undo, `disconnect from ${name}`, () =>
+  const guard = guardStop(found, quorum);
+  const mark = (): Promise<void> => markStopped(engine, attachment.identity, etcd);
+  const member = await beginDisposable(undo, `disconnect from ${name}`, () =>
     createMember(
       pod,
       { reference: inspected.Config.Image, version: status.version, source: 'attached' },
@@ -97,7 +100,7 @@ export async function attachContainer(
         nowMs,
         write,
         log: memberLog,
-        guardian: guardStop(found, quorum),
+        guardian: { hold: () => guard.hold().then(mark), release: guard.release },
         starts,
         plan: refuse,
         security: { root: target, application: target },
@@ -106,6 +109,8 @@ export async function attachContainer(
       { container: etcd, state: 'running' },
     ),
   );
+  const { pause } = member;
+  return Object.assign(member, { pause: () => mark().then(pause) });
 }
 
 /** Opens a shell with access to a member's data, if it is on a separate file system. */

@@ -1,4 +1,4 @@
-import type Docker from 'dockerode';
+import { unlessDone } from '../../docker/docker-errors.ts';
 import type { Engine } from '../../docker/engine.ts';
 import { runOnce } from '../../docker/run-once.ts';
 import { DrillError, messageOf } from '../../lib/errors.ts';
@@ -10,10 +10,11 @@ import type { Place } from './identify-members.ts';
 import { borrowsNetwork, clearNetwork } from './kept-network.ts';
 import { sidecarImage } from './sidecar-engine.ts';
 import { openHostShell } from './ssh.ts';
+import { removeMarks, wasStoppedByDrill } from './stop-marks.ts';
 
 /**
  * Reverts every fault on the members of a cluster that drill did not start, whichever run injected them, and starts or
- * resumes members that are down. Returns what it did, a line each. Throws only after it has tried every member.
+ * resumes the members that drill stopped. Returns what it did, a line each. Throws only after it has tried every member.
  */
 export async function healAttached(
   places: readonly Place[],
@@ -56,21 +57,23 @@ async function healMember(
     return `${host}: no fault of drill is left`;
   }
   if (container === undefined) return `${target.address}: only its client port is known`;
-  const member = (await engine()).docker.getContainer(container);
-  return resume(member, container, await member.inspect());
+  return resume(await engine(), container);
 }
 
-async function resume(
-  member: Docker.Container,
-  container: string,
-  { State }: Docker.ContainerInspectInfo,
-): Promise<string> {
-  if (State.Paused) return member.unpause().then(() => `${container}: resumed`);
-  if (State.Restarting)
-    return `${container}: it keeps restarting. See \`docker logs ${container}\``;
-  if (State.Running) return `${container}: it runs`;
-  await member.start();
-  return `${container}: started`;
+async function resume(engine: Engine, name: string): Promise<string> {
+  const container = engine.docker.getContainer(name);
+  const info = await container.inspect();
+  const { Running, Paused, Restarting } = info.State;
+  if (Restarting) return `${name}: it keeps restarting. See \`docker logs ${name}\``;
+  if (Running && !Paused) return `${name}: it runs`;
+  const [state, verb, done] = Paused
+    ? (['paused', 'unpause', 'resumed'] as const)
+    : (['stopped', 'start', 'started'] as const);
+  if (!(await wasStoppedByDrill(engine, info)))
+    return `${name}: ${state}, but not by drill. If it should run: \`docker ${verb} ${name}\``;
+  await unlessDone(container[verb]());
+  await removeMarks(engine, info.Id);
+  return `${name}: ${done}`;
 }
 
 /** Reverts what a killed sidecar left behind. Skips namespaces of the host, which may hold faults of other clusters. */

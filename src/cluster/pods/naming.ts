@@ -7,11 +7,12 @@ export interface RunIdentity {
   readonly drill: string;
 }
 
-/** `guest`: a sidecar of a member that drill did not start. */
+/** `guest`: a sidecar of a member that drill did not start. `mark`: drill has stopped such a member. */
 export type ResourceKind =
   | 'etcd'
   | 'sidecar'
   | 'guest'
+  | 'mark'
   | 'helper'
   | 'tools'
   | 'shell'

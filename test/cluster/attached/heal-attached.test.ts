@@ -8,13 +8,25 @@ const places = [{ target: { member: 'm1', address: '127.0.0.1:1' }, container: '
 
 const ofHost = { NetworkMode: 'host', PidMode: 'host' };
 
-/** An engine with one member, and a sidecar for each run. */
-function engineWith(sidecars: Record<string, object>, State = { Running: true, Paused: false }) {
+/** An engine with one member, a sidecar for each run, and marks for the starts after which drill stopped the member. */
+function engineWith(
+  sidecars: Record<string, object>,
+  State = { Running: true, Paused: false },
+  marked = ['today'],
+) {
   const docker = {
     listContainers: async () =>
       Object.keys(sidecars).map((run) => ({ Id: run, Labels: { [labels.run]: run } })),
+    listVolumes: async () => ({
+      Volumes: marked.map((at) => ({ Labels: { 'io.etcd-drill.started-at': at } })),
+    }),
+    getVolume: () => ({ remove: async () => undefined }),
     getContainer: (name: string) => ({
-      inspect: async () => ({ Id: `id-${name}`, State, HostConfig: sidecars[name] ?? ofHost }),
+      inspect: async () => ({
+        Id: `id-${name}`,
+        State: { ...State, StartedAt: 'today' },
+        HostConfig: sidecars[name] ?? ofHost,
+      }),
       unpause: async () => void (State.Paused = false),
     }),
   };
@@ -30,7 +42,16 @@ test('runs on other clusters are left alone', async () => {
   expect(await guestRuns(engine, places)).toEqual(['network', 'disk']);
 });
 
-test('a paused container is resumed', async () => {
+test('a container that somebody paused after drill had started it again stays paused', async () => {
+  const state = { Running: true, Paused: true };
+  const engine = engineWith({}, state, ['yesterday']);
+  expect(await healAttached(places, async () => engine)).toEqual([
+    'etcd-1: paused, but not by drill. If it should run: `docker unpause etcd-1`',
+  ]);
+  expect(state.Paused).toBe(true);
+});
+
+test('a container that drill paused is resumed', async () => {
   const state = { Running: true, Paused: true };
   const engine = engineWith({}, state);
   expect(await healAttached(places, async () => engine)).toEqual(['etcd-1: resumed']);
