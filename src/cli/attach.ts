@@ -1,7 +1,5 @@
-import { existsSync, writeFileSync } from 'node:fs';
-import { dirname, relative, resolve } from 'node:path';
-import { stringify } from 'yaml';
-import { type ClusterFile, readTls } from '../cluster/attached/cluster-file.ts';
+import { dirname, resolve } from 'node:path';
+import { type ClusterFile, parseClusterFile, readTls } from '../cluster/attached/cluster-file.ts';
 import { findContainers } from '../cluster/attached/find-containers.ts';
 import {
   chooseEtcd,
@@ -15,14 +13,14 @@ import { addressOfHost, hostPattern, openHostShell } from '../cluster/attached/s
 import type { SurveyedMember } from '../cluster/attached/survey.ts';
 import { whyNotWrite } from '../cluster/attached/warnings.ts';
 import { connectEngine } from '../docker/connect-engine.ts';
+import { fromHome } from '../docker/home-folder.ts';
 import type { EtcdTarget } from '../etcd/client.ts';
 import type { Login } from '../etcd/diagnosis/commands.ts';
 import { askForAccess } from '../etcd/diagnosis/read-access.ts';
-import { endpointText } from '../etcd/endpoint.ts';
 import { firstToAnswer } from '../etcd/find-members.ts';
 import { faultKinds } from '../faults/registry.ts';
 import { quoted } from '../lib/advice.ts';
-import { DrillError, explained } from '../lib/errors.ts';
+import { DrillError } from '../lib/errors.ts';
 import { readParameters } from '../lib/parameters.ts';
 import { amount, visible } from '../lib/format.ts';
 import { settled } from '../run/cells.ts';
@@ -32,10 +30,9 @@ import { command } from './command.ts';
 import { loginOf } from './diagnose/login.ts';
 import { flag } from './flag.ts';
 import type { FlagValues } from './flags.ts';
+import { saveCluster, withPaths } from './save-cluster.ts';
 import { program, say } from './screen.ts';
 import { membersIn, surveyPlaces } from './shared-cluster.ts';
-import { makeFolder } from '../lib/private-folder.ts';
-import { writableFolder } from './writable-folder.ts';
 
 const flags = {
   cluster: flag.argument('CLUSTER', 'compose:PROJECT, or a file that `--save` wrote'),
@@ -72,7 +69,7 @@ export default command({
       ...(obstacle === undefined ? [] : ['', `No drill runs at the moment. ${obstacle}`]),
     ]);
     if (given.save === undefined) return;
-    save(given.save, members, { tls, user: members[0]?.target.credentials?.user });
+    await saveCluster(given.save, members, tls);
     print([
       '',
       `Saved to ${given.save}. ${lacksRoot ? 'As a user with the role root,' : 'Now'} take a backup, and run a drill:`,
@@ -108,7 +105,7 @@ async function find(given: Flags): Promise<Found> {
     throw new DrillError(
       'Name one cluster: `compose:PROJECT`, a cluster file, `--hosts HOST,…`, `--label KEY=VALUE` or `--endpoints HOST:PORT,…`.',
     );
-  if (cluster !== undefined && project === undefined) return { members: await membersIn(cluster) };
+  if (cluster !== undefined && project === undefined) return findInFile(cluster);
   const found =
     hosts === undefined
       ? {
@@ -121,6 +118,12 @@ async function find(given: Flags): Promise<Found> {
   const { places, tls = filesGiven(given) }: Awaited<ReturnType<typeof findOnHosts>> = found;
   const members = await surveyPlaces(places, loginFor(given));
   return { members, ...(tls && { tls }) };
+}
+
+async function findInFile(path: string): Promise<Found> {
+  const members = await membersIn(path);
+  const { tls } = parseClusterFile(path);
+  return { members, tls: tls && withPaths(tls, (file) => resolve(dirname(path), fromHome(file))) };
 }
 
 async function findInContainers(given: Flags, label: string): Promise<Place[]> {
@@ -227,36 +230,6 @@ function possible(members: readonly SurveyedMember[], drills: readonly string[])
     '        All others need a cluster that drill starts.',
     ...limitsOf(members, external).map((limit) => `        ${limit}.`),
   ];
-}
-
-function save(
-  path: string,
-  members: readonly SurveyedMember[],
-  { tls, user }: { readonly tls: ClusterFile['tls']; readonly user: string | undefined },
-): void {
-  if (existsSync(path))
-    throw new DrillError(
-      `${path} exists already. Remove it, or choose another name for \`--save\`.`,
-    );
-  const fromHere = (file = ''): string => relative(dirname(resolve(path)), resolve(file));
-  const files =
-    tls?.host === undefined
-      ? Object.fromEntries(Object.entries(tls ?? {}).map(([name, file]) => [name, fromHere(file)]))
-      : tls;
-  const file: ClusterFile = {
-    members: members.map(({ target, container, host }) => ({
-      endpoint: endpointText({ scheme: target.tls ? 'https' : 'http', address: target.address }),
-      ...(container !== undefined && { container }),
-      ...(host !== undefined && { host }),
-    })),
-    ...(tls && { tls: files }),
-    ...(user !== undefined && { user }),
-  };
-  writableFolder(dirname(path), '--save', makeFolder);
-  explained(
-    () => writeFileSync(path, stringify(file), { flag: 'wx' }),
-    (reason) => `Cannot write ${path}: ${reason}.`,
-  );
 }
 
 const print = (lines: readonly string[]): void => say(...lines.map(visible));

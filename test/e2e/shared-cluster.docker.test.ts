@@ -75,7 +75,8 @@ const running = async (): Promise<number> => {
 };
 
 test('drills break a running cluster, while another application loses nothing', async () => {
-  const found = await drill(['attach', `compose:${project}`]);
+  const found = await drill(['attach', `compose:${project}`, '--save', file]);
+  expect(found.exitCode, found.stderr).toBe(0);
   expect(found.stdout).toMatch(
     /etcd 1.* [\d.]+:2379 +etcd 3\.7\.3 +container drill-staging-\d+-etcd1-1/,
   );
@@ -156,8 +157,11 @@ test('a killed member starts again after `kill -9` of drill', async () => {
     healsWithinMs,
     async () => (await running()) === 3 || undefined,
   );
-  await until('the mark of the stop to be removed', healsWithinMs, async () =>
-    (await docker(['volume', 'ls', '-q', '--filter', `name=${run.name}`])) === '' || undefined,
+  await until(
+    'the mark of the stop to be removed',
+    healsWithinMs,
+    async () =>
+      (await docker(['volume', 'ls', '-q', '--filter', `name=${run.name}`])) === '' || undefined,
   );
   await drill(['clean', run.name]);
 });

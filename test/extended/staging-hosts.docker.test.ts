@@ -35,7 +35,7 @@ afterAll(async () => {
 });
 
 test('finds the units with their certificates, and names what works there', async () => {
-  const { stdout } = await onHosts('attach', file);
+  const { stdout } = await onHosts('attach', file, '--save', file);
   expect(stdout).toMatch(/staging1.* etcd 3\.4\.\d+ +etcd\.service on staging1/);
   expect(stdout).toContain('disk-full, flapping, kill');
   // The private key stays on its host.
