@@ -79,9 +79,9 @@ export async function admit(
   cell: Cell,
   members: readonly SurveyedMember[],
 ): Promise<void> {
-  const { drill, scenario } = cell;
+  const { drill, source, scenario } = cell;
   const { external, harmless } = scenario.definition;
-  requireExternal(drill, external && settled(external, cell), members);
+  requireExternal(source, external && settled(external, cell), members);
   await requireRoom(members, flags.on);
   if (!harmless) await agree(drill, flags.on ?? '', members, flags);
 }

@@ -16,8 +16,9 @@ import {
   StatusResponseSchema,
 } from '../../src/etcd/proto/etcd_pb.js';
 import flapping from '../../src/scenarios/flapping.ts';
-import { drillHere } from '../fixtures/drill.ts';
+import { drill, drillHere } from '../fixtures/drill.ts';
 import { answer, startFakeEtcd } from '../fixtures/fake-etcd.ts';
+import { scenarioFile } from '../fixtures/scenario-file.ts';
 import { temporaryFolder, written } from '../fixtures/snapshots.ts';
 
 const header = { memberId: 1n, clusterId: 7n, revision: 9n };
@@ -74,6 +75,17 @@ test.for([
   const ended = await drillHere(['run', 'steady-state', '--on', file, '--output', folder.path]);
   expect(ended.exitCode).toBe(3);
   expect(ended.stderr.slice(ended.stderr.lastIndexOf('drill: '))).toMatch(why);
+});
+
+test('a scenario without the field `external` is told to add it', async () => {
+  await using etcd = await startMember();
+  await using own = await scenarioFile('little-load');
+  const file = written(own.folder, `members: [{ endpoint: '${etcd.address}' }]`, 'a.yaml');
+  const { exitCode, stderr } = await drill(['run', own.path, '--on', file, '--output', own.folder]);
+  expect(exitCode).toBe(3);
+  expect(stderr).toContain(
+    'little-load.ts does not say that it runs on an external cluster. List the faults that it injects in its field `external`, such as `external: [partition]`, or `external: []` for none.',
+  );
 });
 
 test('the NOSPACE alarm keeps a fault from being injected, and the message leads out', async () => {

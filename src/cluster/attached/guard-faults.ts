@@ -1,3 +1,4 @@
+import { extname } from 'node:path';
 import { patientMs } from '../../etcd/admin.ts';
 import { DrillError, messageOf } from '../../lib/errors.ts';
 import { retryWithin } from '../../lib/wait.ts';
@@ -79,12 +80,16 @@ export function guardStop({ name, lacks }: SurveyedMember, quorum: QuorumGuard) 
   };
 }
 
-/** Throws if a drill that injects `faults` cannot run on these members; undefined if it needs its own cluster. */
+/** Throws if a drill, or the scenario in a file, cannot run on these members. `faults` is its field `external`. */
 export function requireExternal(
   drill: string,
   faults: readonly { readonly kind: NamedFault }[] | undefined,
   members: readonly SurveyedMember[],
 ): void {
+  if (faults === undefined && extname(drill) !== '')
+    throw new DrillError(
+      `${drill} does not say that it runs on an external cluster. List the faults that it injects in its field \`external\`, such as \`external: [partition]\`, or \`external: []\` for none.`,
+    );
   if (faults === undefined)
     throw new DrillError(
       `${drill} only runs on a cluster that drill starts: leave out \`--on\`. \`drill attach\` lists the drills for running clusters.`,
