@@ -85,7 +85,9 @@ export async function performStage(
   /** The time of the day for each time of the run. */
   const dayMs = new Map<number, number>();
   const events: JournalEvent[] = [];
-  const end = await runCell(words, process.env, stop, (event, agoMs) => {
+  // A rehearsal would install Docker on this machine, which may be a member of an external cluster.
+  const env = place.isOwn ? process.env : { ...process.env, DRILL_NO_SETUP: '1' };
+  const end = await runCell(words, env, stop, (event, agoMs) => {
     if (!dayMs.has(event.t)) dayMs.set(event.t, place.nowMs() - agoMs);
     if (isInjection(event) && !events.some(isInjection)) place.print(faultBegins(stage));
     events.push(event);
