@@ -77,6 +77,7 @@ test('the page of a running drill shows its state, and becomes the finished repo
     .click();
   expect(await page.locator('h1').textContent()).toContain('Running');
   expect(await page.locator('.headline').textContent()).toMatch(/^\s*Cut off m\d/);
+  expect(await page.locator('.card .verdict').allInnerTexts()).toEqual(['✓ verified', '▸ active']);
 
   const table = page.locator('details').first();
   await table.locator('summary').click();

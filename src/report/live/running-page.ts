@@ -16,7 +16,7 @@ export function renderRunning(run: RecordedRun): string {
     styles: ['charts', 'marks'],
     scripts: ['live.js'],
     isLive: true,
-    main: html`${hero(model)} ${timelineSection(model)} ${faultsSection(model)}
+    main: html`${hero(model)} ${timelineSection(model)} ${faultsSection(model, true)}
     ${warningsSection(model)}`,
     footer: html`Run ${header.run}`,
   });

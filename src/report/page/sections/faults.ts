@@ -4,7 +4,7 @@ import type { ReportModel } from '../../model.ts';
 import { html, type Safe, list } from '../html.ts';
 
 /** Every fault, with evidence for its effect and its revert. */
-export function faultsSection({ faults }: ReportModel): Safe {
+export function faultsSection({ faults }: ReportModel, isLive = false): Safe {
   if (faults.length === 0) {
     return html`<section>
       <h2>Faults</h2>
@@ -13,7 +13,7 @@ export function faultsSection({ faults }: ReportModel): Safe {
   }
   return html`<section>
     <h2>Faults</h2>
-    ${faults.map(card)}
+    ${faults.map((fault) => card(fault, isLive))}
   </section>`;
 }
 
@@ -32,9 +32,11 @@ const states: Record<Fault['state'], { tone: string; text: string }> = {
   'lease-expired': { tone: 'open', text: '? reverted automatically: its lease ran out' },
 };
 
-function card(fault: ReportModel['faults'][number]): Safe {
+const active = { tone: 'open', text: '▸ active' };
+
+function card(fault: ReportModel['faults'][number], isLive: boolean): Safe {
   const proof = proofs[fault.proof];
-  const state = states[fault.state];
+  const state = isLive && fault.state === 'injected' ? active : states[fault.state];
   const when = fault.isMomentary
     ? `at ${moment(fault.startMs)}`
     : `${duration(fault.endMs - fault.startMs)}, from ${moment(fault.startMs)} to ${moment(fault.endMs)}`;
