@@ -1,13 +1,19 @@
 import { sum } from 'simple-statistics';
 import { z } from 'zod';
-import { type PowerCut, powerCutsOf } from '../facts/power-cuts.ts';
+import { mayHaveLostMore, type PowerCut, powerCutsOf } from '../facts/power-cuts.ts';
 import { formatDuration } from '../lib/duration.ts';
 import { listed } from '../lib/listed.ts';
 import { wrote, type Operation } from '../record/history/operation.ts';
 import { eventsOf, observed, type RecordedRun } from '../record/journal/recorded-run.ts';
 import type { Violation } from '../record/verdict.ts';
 import { amount, sentenceCase } from '../lib/format.ts';
-import { describeOperation, defineCheck, type Findings, measurement } from './assertion.ts';
+import {
+  atLeastIf,
+  describeOperation,
+  defineCheck,
+  type Findings,
+  measurement,
+} from './assertion.ts';
 import { exitReason, isAboutSystem } from './evidence/exit-reason.ts';
 
 const options = z.strictObject({ expected: z.boolean().default(false) });
@@ -51,7 +57,9 @@ function judge(run: RecordedRun, { expected }: z.output<typeof options>): Findin
         };
   const revisions = new Set(cuts.flatMap((cut) => cut.lost.map(Number)));
   const writes = revisions.size === 0 ? [] : writesAt(run, revisions);
-  const violations = cuts.flatMap((found) =>
+  // Reports show evidence only for the first few causes, and lost writes have many.
+  const downFirst = cuts.toSorted((a, b) => Number(!a.failure) - Number(!b.failure));
+  const violations = downFirst.flatMap((found) =>
     violationsOf(found, writes).map((each) => ({ ...each, powerCut: found.cut })),
   );
   const lost = lostIn(cuts);
@@ -62,7 +70,16 @@ function judge(run: RecordedRun, { expected }: z.output<typeof options>): Findin
     ...(violations.length > 1 && { consequence: consequenceOf(cuts) }),
     measurements: [
       lost > 0 &&
-        measurement('power-cuts.lost', 'Acknowledged writes lost in power cuts', lost, 'count', 0),
+        atLeastIf(
+          cuts.some(mayHaveLostMore),
+          measurement(
+            'power-cuts.lost',
+            'Acknowledged writes lost in power cuts',
+            lost,
+            'count',
+            0,
+          ),
+        ),
     ],
     gaps: [
       first && `${amount(unchecked.length, 'power cut')} could not be checked: ${first.unknown}`,
@@ -83,8 +100,9 @@ function consequenceOf(cuts: readonly PowerCut[]): string {
   const down = failed.filter(({ failure }) => failure !== undefined);
   const differing = failed.filter((cut) => !losing.includes(cut) && !down.includes(cut));
   const writes = amount(lostIn(losing), 'acknowledged write was', 'acknowledged writes were');
+  const atLeast = cuts.some(mayHaveLostMore) ? 'at least ' : '';
   const parts = [
-    losing.length > 0 && `${writes} lost in ${nameOf(losing)}`,
+    losing.length > 0 && `${atLeast}${writes} lost in ${nameOf(losing)}`,
     down.length > 0 && `the cluster did not start after ${nameOf(down)}`,
     differing.length > 0 && `the data differed after ${nameOf(differing)}`,
   ];

@@ -14,6 +14,10 @@ export const powerCutsOf = (run: RecordedRun) =>
 
 export type PowerCut = ReturnType<typeof powerCutsOf>[number];
 
+/** `lost` has only the newest write of each key, so a revision that went back further lost more. */
+export const mayHaveLostMore = ({ lost, revision, reached = revision }: PowerCut): boolean =>
+  revision - reached > lost.length;
+
 /** Damage that begins this soon after a cut may still get into its clone. */
 const clonesWithinMs = 1000;
 

@@ -82,6 +82,7 @@ test.for([
     '3 acknowledged writes were lost in power cuts 1 and 4; the cluster did not start after power cut 2; the data differed after power cut 5',
     [3],
   ],
+  [[{ lost: '8 9', reached: 2 }], 'At least 2 acknowledged writes were lost in power cut 1', [2]],
   [
     Array.from({ length: 4 }, () => ({ failure: 'm1 exited: panic: x' })),
     'The cluster did not start after 4 power cuts',

@@ -140,8 +140,9 @@ function recovery(
 
 /** Lost writes, apart from those of the check with which the result begins. */
 function losses(run: RecordedRun, verdicts: readonly Verdict[], first: Verdict | undefined) {
-  const inCuts = measurement(verdicts, 'power-cuts.lost');
-  const areCutsTold = first?.measurements.some(({ name }) => name === 'power-cuts.lost');
+  const inCuts = representative(verdicts).find(({ name }) => name === 'power-cuts.lost');
+  const areCutsTold = inCuts !== undefined && first?.measurements.includes(inCuts);
+  const atLeast = inCuts?.isLowerBound ? 'at least ' : '';
   const isTold =
     !areCutsTold &&
     /\d acknowledged writes? (?:was|were|is|are) (?:lost|missing)/.test(first?.summary ?? '');
@@ -149,7 +150,7 @@ function losses(run: RecordedRun, verdicts: readonly Verdict[], first: Verdict |
     isTold ? undefined : loss(run, verdicts),
     inCuts === undefined || areCutsTold
       ? undefined
-      : `power cuts lost ${amount(inCuts, 'acknowledged write')}`,
+      : `power cuts lost ${atLeast}${amount(inCuts.value, 'acknowledged write')}`,
   ];
 }
 

@@ -88,7 +88,7 @@ test('the report lists every cut, and shows the members of a copy that did not s
     'did not start',
     'same data',
   ]);
-  await page.locator('.violations li', { hasText: 'did not start' }).getByRole('link').click();
+  await page.getByRole('link', { name: 'See the evidence' }).first().click();
   const proof = page.locator('.card:target');
   expect(await proof.locator('td').allInnerTexts()).toEqual(['m1', 'answered', 'm2', panic]);
   expect(await proof.locator('svg').count()).toBe(0);

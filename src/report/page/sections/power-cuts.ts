@@ -1,4 +1,4 @@
-import type { PowerCut } from '../../../facts/power-cuts.ts';
+import { mayHaveLostMore, type PowerCut } from '../../../facts/power-cuts.ts';
 import { amount, count, cutText, moment } from '../../../lib/format.ts';
 import type { Look } from '../../looks.ts';
 import type { ReportModel } from '../../model.ts';
@@ -47,7 +47,9 @@ function resultOf(found: PowerCut): Result {
   const { failure, unknown, lost, returned, hashes, revision, reached = revision } = found;
   if (unknown !== undefined) return { word: 'not checked', tone: 'open' };
   if (failure !== undefined) return { word: 'did not start', tone: 'bad' };
-  if (lost.length > 0) return { word: `${amount(lost.length, 'write')} lost`, tone: 'bad' };
+  const atLeast = mayHaveLostMore(found) ? 'at least ' : '';
+  if (lost.length > 0)
+    return { word: `${atLeast}${amount(lost.length, 'write')} lost`, tone: 'bad' };
   const differs = returned.length > 0 || reached < revision || hashes !== undefined;
   return differs ? { word: 'different data', tone: 'bad' } : { word: 'same data', tone: 'good' };
 }
