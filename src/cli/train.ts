@@ -14,6 +14,7 @@ import { interruptSignal } from './interrupt.ts';
 import { prepareTraining } from './train/start-training.ts';
 import { writableFolder } from './writable-folder.ts';
 import { advice } from '../lib/advice.ts';
+import { tellResult } from '../run/run-cell.ts';
 import { screen } from './screen.ts';
 import { flag } from './flag.ts';
 
@@ -90,6 +91,7 @@ export default command({
       screen.write(`\n${summary}\n\nDebriefing  ${page}\n`);
       // A game day links to it.
       process.send?.(plan.folder);
+      await tellResult({ headline: headline(end.debriefing) });
       return code;
     }
   },

@@ -21,6 +21,7 @@ import { clusterFlags, etcdSources, runFlags } from './run-flags.ts';
 import { runName } from './run-name.ts';
 import { etcdPerMember } from './settle-run.ts';
 import { unwind } from '../lib/unwind.ts';
+import { tellResult } from '../run/run-cell.ts';
 import { program } from './screen.ts';
 import { flag } from './flag.ts';
 
@@ -106,6 +107,7 @@ async function up(flags: FlagValues<typeof upFlags>): Promise<number> {
     await removeRun(engine, run);
     return exitCode.interrupted;
   }
+  await tellResult({ cluster: run });
   const endpoints = members.map((member) => member.clientAddress);
   const inside = `  or        docker exec ${nameOf({ run, drill }, 'm1')} etcdctl member list`;
   const lines = usageLines(run, endpoints, program(), spec);

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { labels } from '../docker/engine.ts';
 import { advice } from '../lib/advice.ts';
 import { DrillError, exitCode } from '../lib/errors.ts';
-import { runCell } from '../run/run-cell.ts';
+import { type CellEnd, runCell } from '../run/run-cell.ts';
 import type { Plan } from './plan.ts';
 
 type Practice = Exclude<Plan['cluster'], string>;
@@ -14,17 +14,23 @@ export async function startPractice(
   signal: AbortSignal,
   onStarted: (name: string) => void,
 ): Promise<string> {
-  const perform = async (...words: string[]): Promise<string> => {
-    const { code, output } = await runCell(words, process.env, signal);
-    if (code === 0) return output;
+  const perform = async (...words: string[]): Promise<CellEnd> => {
+    const end = await runCell(words, process.env, signal);
+    const { code, output } = end;
+    if (code === 0) return end;
     throw new DrillError(
       `Cannot start a cluster for the game day: ${output.trim() || (signal.aborted ? 'drill was interrupted.' : `exit code ${code}.`)}`,
       code === exitCode.notRemoved ? code : undefined,
     );
   };
   const version = etcd === undefined ? [] : ['--etcd', etcd];
-  const printed = await perform('up', '--disks', '--members', String(members), ...version);
-  const name = /down (\S+)/.exec(printed)?.[1] ?? '';
+  const { cluster: name = '' } = await perform(
+    'up',
+    '--disks',
+    '--members',
+    String(members),
+    ...version,
+  );
   onStarted(name);
   const path = join(folder, 'cluster.yaml');
   await perform('attach', '--label', `${labels.run}=${name}`, '--save', path);

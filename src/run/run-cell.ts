@@ -2,8 +2,16 @@ import { fork } from 'node:child_process';
 import { text } from 'node:stream/consumers';
 import type { JournalEvent } from '../record/journal/events.ts';
 
+/** What a command that writes no `run.json` tells its caller. */
+interface Result {
+  /** What happened, in one sentence. */
+  readonly headline?: string;
+  /** The name of the cluster that it started. */
+  readonly cluster?: string;
+}
+
 /** How the process of a run ended. */
-export interface CellEnd {
+export interface CellEnd extends Result {
   /** Where the run recorded its result; absent if it never started. */
   readonly folder: string | undefined;
   /** What it printed. */
@@ -25,8 +33,10 @@ export async function runCell(
   const program = process.argv[1] ?? '';
   const child = fork(program, words, { env, detached: true, silent: true });
   let folder: string | undefined;
-  child.on('message', (message: string | Told) => {
+  let result: Result = {};
+  child.on('message', (message: string | { result: Result } | Told) => {
     if (typeof message === 'string') folder = message;
+    else if ('result' in message) ({ result } = message);
     else onFault(message.event, Date.now() - message.sentAtMs);
   });
   const stop = (): void => void child.kill('SIGTERM');
@@ -38,7 +48,7 @@ export async function runCell(
   const printed = [child.stdout, child.stderr].map(async (stream) => (stream ? text(stream) : ''));
   try {
     const code = await ended;
-    return { folder, output: (await Promise.all(printed)).join(''), code };
+    return { ...result, folder, output: (await Promise.all(printed)).join(''), code };
   } finally {
     interrupt.removeEventListener('abort', stop);
   }
@@ -57,3 +67,10 @@ export function tellFaults(event: JournalEvent): void {
   if ('fault' in event || isEnd || event.type === 'member.state' || 'step' in event)
     process.send?.(told, undefined, undefined, () => undefined);
 }
+
+/** Resolves once the process that called `runCell`, if any, has been sent the result. */
+export const tellResult = (result: Result): Promise<void> =>
+  new Promise((resolve) => {
+    if (process.send) process.send({ result }, undefined, undefined, () => resolve());
+    else resolve();
+  });

@@ -29,7 +29,7 @@ const run = (fields: object, output: string, options: Partial<GameDayOptions> = 
 
 /** These stand in for drill with an engine that stops. */
 const afterUp = `
-if (process.argv[2] === 'up') console.log('Remove it with drill down up-1');
+if (process.argv[2] === 'up') process.send({ result: { cluster: 'up-1' } });
 else { console.error('Docker does not answer.'); process.exitCode = 3; }
 `;
 const duringUp = `console.error('The cluster up-1 is left.'); process.exitCode = 4;`;
