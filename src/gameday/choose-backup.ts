@@ -10,7 +10,7 @@ import {
 import { backupsIfAny, type KeptBackup } from '../backup/take/rotate.ts';
 import type { IdentifiedMember } from '../cluster/attached/identify-members.ts';
 import { DrillError, exitCode } from '../lib/errors.ts';
-import { lacksKeys } from '../report/lacks-keys.ts';
+import { amount } from '../lib/format.ts';
 
 /** The newest backup of the cluster in a folder. Throws if it is unusable, because an older one says nothing about it. */
 export async function requireNewest(
@@ -67,7 +67,7 @@ function refuseUnfit(unfit: KeptBackup | undefined): void {
   const newest = `The newest backup, ${unfit.path},`;
   if (lostKeys ?? orphanedKeys)
     throw new DrillError(
-      `${newest} ${lostKeys ? lacksKeys(lostKeys) : 'lacks the lease of a key'}. \`drill diagnose --backup DIR\` says what to do.`,
+      `${newest} ${lostKeys ? `lacks ${amount(lostKeys, 'key')}` : 'lacks the lease of a key'}. \`drill diagnose --backup DIR\` says what to do.`,
       exitCode.violated,
     );
   throw new DrillError(

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { plain } from '../report/formats/github.ts';
+import { plain } from '../lib/markdown.ts';
 
 export const noteKinds = ['noticed', 'diagnosed', 'acted', 'question'] as const;
 export type NoteKind = (typeof noteKinds)[number];

@@ -4,6 +4,7 @@ import { verdictLook } from '../looks.ts';
 import { reportModel, type ReportModel } from '../model.ts';
 import { violationLines } from '../model/checks.ts';
 import { furtherReasons, isExplained } from '../model/outcome.ts';
+import { plain } from '../../lib/markdown.ts';
 import type { Reporter, ReporterContext } from './reporter.ts';
 
 /** Annotations and a job summary in GitHub Actions; does nothing elsewhere. */
@@ -85,7 +86,3 @@ export function stepSummary(model: ReportModel) {
     '',
   ].join('\n');
 }
-
-/** Replaces all characters that have a meaning in Markdown by entities. */
-export const plain = (text: string): string =>
-  visible(text).replaceAll(/[\\`*_[\]<>|~@&#!$]/g, (character) => `&#${character.codePointAt(0)};`);

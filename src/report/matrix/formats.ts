@@ -1,5 +1,6 @@
 import { visible } from '../../lib/format.ts';
-import { command, plain } from '../formats/github.ts';
+import { plain } from '../../lib/markdown.ts';
+import { command } from '../formats/github.ts';
 import { type TestCase, junitText } from '../formats/junit.ts';
 import { type Layout, toneStyle, hanging, wrapped } from '../formats/terminal/layout.ts';
 import { comparisonLook, differenceText, middleText, verdictText } from './comparison-text.ts';
