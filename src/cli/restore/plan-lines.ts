@@ -10,7 +10,8 @@ import type { VerifiedBackup } from '../../backup/take/verify-backup.ts';
 import { defaultQuotaBytes } from '../../etcd/quota.ts';
 import { canBump, usualBump } from '../../etcd/restore-tool.ts';
 import { quoted } from '../../lib/advice.ts';
-import { amount } from '../../lib/format.ts';
+import { amount, visible } from '../../lib/format.ts';
+import { listed } from '../../lib/listed.ts';
 import { ageText, lostLines, sizeText } from '../backup/backup-lines.ts';
 import { kubernetesLines } from '../backup/kubernetes-lines.ts';
 import { rawRisks } from '../backup/verify.ts';
@@ -200,9 +201,17 @@ function originLines(manifest: SettledRestore['manifest']): string[] {
   const age = ageText(Date.now() - Date.parse(manifest.takenAt));
   return [
     `  taken ${manifest.takenAt}, ${age}: later writes are lost${manifest.survivor ? ', and perhaps the last ones before, because no leader confirmed its data' : ''}`,
+    ...silentLines(manifest.silentMembers ?? []),
     ...lostLines(manifest),
   ];
 }
+
+const silentLines = (members: readonly string[]): string[] =>
+  members.length === 0
+    ? []
+    : [
+        `  WARNING: ${visible(listed(members))} did not answer when this backup was taken, and may have newer data. If \`member/snap/db\` is left there, copy it, and restore the copy if \`${program()} backup verify COPY --skip-hash-check\` shows a higher revision`,
+      ];
 
 function promotedLines(plan: RestorePlan, { members }: SettledRestore['summary'], version: string) {
   const voters = withoutLearners(members, version);
