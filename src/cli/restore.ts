@@ -1,7 +1,12 @@
 import { resolve } from 'node:path';
 import { findTool } from '../backup/restore/find-tool.ts';
 import { ownerOf } from '../backup/restore/member-folders.ts';
-import { probeAll, refuseRunning, restoredIds } from '../backup/restore/running-members.ts';
+import {
+  probeAll,
+  refuseRunning,
+  restoredIds,
+  silentOf,
+} from '../backup/restore/running-members.ts';
 import { readMembers } from '../backup/restore/planned-member.ts';
 import { restoreFiles } from '../backup/restore/restore-files.ts';
 import { settlePlan } from '../backup/restore/settle-plan.ts';
@@ -49,6 +54,7 @@ export default command({
       endpoints,
       ...(token !== undefined && { token }),
       ...(bump !== undefined && { bump }),
+      yes: flags.yes,
       newAddresses: flags['new-addresses'],
       oldClusterStopped: flags['old-cluster-stopped'],
       skipHashCheck: flags['skip-hash-check'],
@@ -57,11 +63,13 @@ export default command({
     });
     // With `--yes`, the other hosts may have been restored already.
     const settled = flags.yes ? checked : raisedForKubernetes(checked);
-    print(planLines(settled, flags));
+    const isSilent = silentOf(settled.probed).length > 0;
+    const shared = isSilent ? { ...flags, 'old-cluster-stopped': true } : flags;
+    print(planLines(settled, shared));
     if (!flags.yes) {
       print([
         'This is only the plan. To restore, run:',
-        `  ${restoreCommand(settled.plan, flags)}`,
+        `  ${restoreCommand(settled.plan, shared)}`,
         ...(settled.summary.kubernetes?.distribution
           ? ['To see every step for the whole Kubernetes cluster, leave out `--member`.']
           : []),

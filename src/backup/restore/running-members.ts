@@ -96,6 +96,21 @@ export function refuseRunning(
     );
 }
 
+/** The addresses at which an old member may run although nothing answers. */
+export const silentOf = (probed: readonly Probed[]): string[] =>
+  probed
+    .filter(({ answer, isUnrelated }) => answer === 'silent' && !isUnrelated)
+    .map(({ text }) => text);
+
+/** A member behind a broken link or a firewall is as silent as one that is switched off. */
+export function refuseSilent(probed: readonly Probed[]): void {
+  const silent = silentOf(probed);
+  if (silent.length > 0)
+    throw new DrillError(
+      `No answer from ${silent.join(', ')}, so the old cluster may still be running there. Make sure that etcd is stopped or its host is switched off, and run again with \`--old-cluster-stopped\`.`,
+    );
+}
+
 const answersWithinMs = 2000;
 /** The host is up, and the port is closed. */
 const refusals = new Set(['ECONNREFUSED', 'ECONNRESET']);

@@ -9,6 +9,7 @@ import {
   probeAll,
   type Probed,
   refuseRunning,
+  refuseSilent,
   restoredIds,
 } from './running-members.ts';
 import { refuseOccupied } from './member-folders.ts';
@@ -25,6 +26,8 @@ export interface RestoreRequest {
   readonly token?: string;
   readonly bump?: number;
   readonly skipHashCheck: boolean;
+  /** The restore follows at once, so nobody reads what the plan asks to confirm. */
+  readonly yes: boolean;
   /** The user says that the old cluster is stopped, where that cannot be checked. */
   readonly oldClusterStopped: boolean;
   /** Accept other names, addresses or members than in the backup. */
@@ -58,6 +61,7 @@ export async function settlePlan(request: RestoreRequest): Promise<SettledRestor
   const probed = await probeAll(placesOf(request, former), restoredIds(members, token));
   refuseRunning(probed, { ...request, kubernetes: summary.kubernetes });
   if (!request.newAddresses) refuseSecond(former, probed);
+  if (request.yes && !request.oldClusterStopped) refuseSilent(probed);
   const tool = await request.findTool(releaseOf(backup, members));
   refuseNewer(summary, tool.version);
   const plan = {

@@ -11,7 +11,7 @@ import type { Tool } from '../../../src/backup/restore/find-tool.ts';
 import { readMembers } from '../../../src/backup/restore/planned-member.ts';
 import { settlePlan } from '../../../src/backup/restore/settle-plan.ts';
 import { openSnapshot } from '../../../src/backup/snapshot/open-snapshot.ts';
-import { changed, goldenSnapshot, temporaryFolder, written } from '../../fixtures/snapshots.ts';
+import { goldenSnapshot, temporaryFolder, withPeers, written } from '../../fixtures/snapshots.ts';
 import { treeHash } from '../../fixtures/tree-hash.ts';
 
 const whole = goldenSnapshot('3.7.3');
@@ -49,18 +49,6 @@ beforeAll(async () => {
 });
 afterAll(() => folder[Symbol.dispose]());
 
-/** The snapshot of a one-member cluster with these peer URLs. */
-const withPeers = (...urls: string[]): Buffer =>
-  changed((database) => {
-    // Old pages hold copies.
-    for (let at = 0; (at = database.indexOf('{"id":', at)) >= 0; at += 1) {
-      const end = database.indexOf('}', at) + 1;
-      const [id] = /"id":\d+/.exec(database.subarray(at, end).toString()) ?? [];
-      const text = `{${id},"peerURLs":${JSON.stringify(urls)},"name":"default"}`;
-      database.write(text.padEnd(end - at), at);
-    }
-  }, whole);
-
 const tool = (version: string): Tool => ({
   kind: 'host',
   path: '/nowhere/etcdutl',
@@ -77,6 +65,7 @@ const plan = (over: Partial<Parameters<typeof settlePlan>[0]> = {}) =>
     newAddresses: true,
     oldClusterStopped: false,
     skipHashCheck: false,
+    yes: false,
     findTool: () => Promise.resolve(tool('3.7.3')),
     ...over,
   });

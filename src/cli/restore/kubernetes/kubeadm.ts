@@ -45,7 +45,8 @@ export const kubeadmSteps = (
   {
     title: 'Restore the data on this machine:',
     notes: [
-      'drill refuses while a member still runs. Then go on here, not with what it prints last.',
+      'drill refuses while a member still runs. If a host is switched off, add `--old-cluster-stopped`.',
+      'Then go on here, not with what it prints last.',
     ],
     lines: [`mkdir -p -m 700 ${quoted(restored)}`, restore],
   },

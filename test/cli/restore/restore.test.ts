@@ -1,0 +1,71 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, writeFileSync } from 'node:fs';
+import { connect } from 'node:net';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { drillHere } from '../../fixtures/drill.ts';
+import { freePort } from '../../fixtures/free-port.ts';
+import { temporaryFolder, withPeers, written } from '../../fixtures/snapshots.ts';
+
+/** A backup of one member at this port, and a tool that writes down its arguments instead of a database. */
+function hostWith(port: number, version = '3.7.3') {
+  const folder = temporaryFolder();
+  onTestFinished(() => folder[Symbol.dispose]());
+  const peerUrl = `http://127.1:${port}`;
+  const file = written(folder.path, withPeers(peerUrl));
+  const dataDir = join(folder.path, 'data');
+  const tool = join(folder.path, 'etcdutl');
+  const script = `#!/bin/sh
+echo etcdutl version: ${version}
+for word; do case $word in --data-dir=*)
+  mkdir -p "\${word#*=}/member"; echo "$*" >"\${word#*=}/member/arguments"
+esac; done`;
+  writeFileSync(tool, script, { mode: 0o700 });
+  const words = ['restore', file, '--member', `default=${peerUrl}=${dataDir}`, '--etcdutl', tool];
+  return { dataDir, restore: (...more: string[]) => drillHere([...words, ...more]) };
+}
+
+/** The arguments of the last command in a plan. */
+const commandOf = (plan: string): string[] =>
+  plan.split('\n').at(-1)?.trim().split(' ').slice(1) ?? [];
+
+/** A port at which connections time out: its process is stopped, and its queue is full. */
+async function silentPort(): Promise<number> {
+  const port = await freePort();
+  const script = `require('net').createServer().listen({ port: ${port}, host: '127.0.0.1', backlog: 1 }, () => {
+    require('fs').writeSync(1, 'listening');
+    process.kill(process.pid, 'SIGSTOP');
+  })`;
+  const server = spawn(process.execPath, ['-e', script]);
+  onTestFinished(() => void server.kill('SIGKILL'));
+  await once(server.stdout, 'data');
+  for (let queued = 0; queued < 2; queued += 1) {
+    const socket = connect(port, '127.0.0.1');
+    onTestFinished(() => void socket.destroy());
+    await once(socket, 'connect');
+  }
+  return port;
+}
+
+test('restores beside a member that times out only once it is confirmed as stopped', async () => {
+  const port = await silentPort();
+  const { dataDir, restore } = hostWith(port);
+  expect(await restore('--yes')).toMatchObject({
+    exitCode: 3,
+    stderr: expect.stringContaining(
+      `No answer from 127.1:${port}, so the old cluster may still be running there. Make sure that etcd is stopped or its host is switched off, and run again with \`--old-cluster-stopped\`.`,
+    ),
+  });
+  expect(existsSync(dataDir)).toBe(false);
+  const command = commandOf((await restore()).stdout);
+  expect(command).toContain('--old-cluster-stopped');
+  expect(await drillHere(command)).toMatchObject({ exitCode: 0 });
+  expect(existsSync(join(dataDir, 'member'))).toBe(true);
+}, 30_000);
+
+test('needs no confirmation for a member that refuses connections', async () => {
+  const { stdout } = await hostWith(await freePort()).restore();
+  expect(commandOf(stdout)).toContain('--yes');
+  expect(stdout).not.toContain('--old-cluster-stopped');
+});
