@@ -16,7 +16,7 @@ import { command } from './command.ts';
 import { interruptSignal } from './interrupt.ts';
 import { kubernetesProcedure } from './restore/kubernetes/procedure.ts';
 import { doneLines, planLines } from './restore/plan-lines.ts';
-import { raisedForKubernetes, readBump } from './restore/read-bump.ts';
+import { readBump } from './restore/read-bump.ts';
 import { readToken } from './restore/read-token.ts';
 import { restoreCommand } from './restore/restore-command.ts';
 import { restoreFlags } from './restore/restore-flags.ts';
@@ -41,14 +41,14 @@ export default command({
   run: async (flags) => {
     const procedure = await kubernetesProcedure(flags);
     if (procedure !== undefined) return print(procedure);
-    const bump = readBump(flags['bump-revision'], flags['mark-compacted']);
     const members = readMembers(flags.member, flags['wal-dir']);
     const token = readToken(flags.token, { yes: flags.yes, members });
+    const bump = readBump(flags, members);
     const endpoints = (
       flags.endpoints === undefined ? [] : readEndpoints(flags.endpoints, {}, process.env)
     ).map(({ address }) => address);
     const announce = printSteps(process.stderr);
-    const checked = await settlePlan({
+    const settled = await settlePlan({
       snapshot: resolve(flags.file),
       members,
       endpoints,
@@ -61,8 +61,6 @@ export default command({
       findTool: (usual) =>
         findTool({ etcdutl: flags.etcdutl, etcd: flags.etcd, usual, bump, announce }),
     });
-    // With `--yes`, the other hosts may have been restored already.
-    const settled = flags.yes ? checked : raisedForKubernetes(checked);
     const isSilent = silentOf(settled.probed).length > 0;
     const shared = isSilent ? { ...flags, 'old-cluster-stopped': true } : flags;
     print(planLines(settled, shared));

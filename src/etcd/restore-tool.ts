@@ -19,9 +19,9 @@ export function restoreTool(
   version: string,
   { bump }: { readonly bump?: number | undefined },
 ): RestoreTool {
-  if (bump !== undefined && !canBump(version))
+  if (bump && !canBump(version))
     throw new DrillError(
-      `etcd ${version} cannot bump revisions: \`--bump-revision\` and \`--mark-compacted\` require ${features['raised revisions'].join(' or ')}. Restore without a bump, or choose another version with \`--etcd\`.`,
+      `etcd ${version} cannot bump revisions: \`--bump-revision\` and \`--mark-compacted\` require ${features['raised revisions'].join(' or ')}. Restore without a bump (\`--bump-revision 0\`; in a drill, \`--set bump=off\`), or choose another version with \`--etcd\`.`,
     );
   return gte(version, '3.5.0')
     ? { program: 'etcdutl', environment: [] }

@@ -24,7 +24,7 @@ describe('the restore tool', () => {
     'of etcd %s cannot bump the revision, and says so',
     (version) => {
       expect(() => restoreTool(version, { bump: 1000 })).toThrow(
-        `etcd ${version} cannot bump revisions: \`--bump-revision\` and \`--mark-compacted\` require 3.4.27 or 3.5.10. Restore without a bump, or choose another version with \`--etcd\`.`,
+        `etcd ${version} cannot bump revisions: \`--bump-revision\` and \`--mark-compacted\` require 3.4.27 or 3.5.10. Restore without a bump (\`--bump-revision 0\`; in a drill, \`--set bump=off\`), or choose another version with \`--etcd\`.`,
       );
     },
   );

@@ -1,7 +1,10 @@
 import { randomUUID } from 'node:crypto';
+import { canBump } from '../../etcd/restore-tool.ts';
+import { DrillError } from '../../lib/errors.ts';
 import { type VerifiedBackup, verifyBackup } from '../take/verify-backup.ts';
 import { refuseNewer } from '../snapshot/refuse-newer.ts';
 import { withAddedMembers } from './added-members.ts';
+import { chooseBump } from './choose-bump.ts';
 import type { Tool } from './find-tool.ts';
 import {
   type Address,
@@ -24,6 +27,7 @@ export interface RestoreRequest {
   /** `host:port` of the old cluster, which must be stopped. */
   readonly endpoints: readonly string[];
   readonly token?: string;
+  /** 0 keeps the revision of the backup. By default, the plan chooses a value. */
   readonly bump?: number;
   readonly skipHashCheck: boolean;
   /** The restore follows at once, so nobody reads what the plan asks to confirm. */
@@ -48,7 +52,7 @@ export interface SettledRestore extends VerifiedBackup {
  * the tool, and that the old cluster is stopped.
  */
 export async function settlePlan(request: RestoreRequest): Promise<SettledRestore> {
-  const { snapshot, members, bump } = request;
+  const { snapshot, members } = request;
   refuseOccupied(localMembers({ members }));
   const backup = await verifyBackup(snapshot, request);
   const { summary, manifest } = backup;
@@ -64,15 +68,28 @@ export async function settlePlan(request: RestoreRequest): Promise<SettledRestor
   if (request.yes && !request.oldClusterStopped) refuseSilent(probed);
   const tool = await request.findTool(releaseOf(backup, members));
   refuseNewer(summary, tool.version);
+  const bump = request.bump ?? defaultBump(summary, tool, request);
   const plan = {
     snapshot,
     members,
     token,
     tool,
-    ...(bump !== undefined && { bump }),
+    ...(bump > 0 && { bump }),
     ...(summary.isRaw && { isRaw: true as const }),
   };
   return { plan, summary, probed, ...(manifest && { manifest }) };
+}
+
+function defaultBump(
+  summary: VerifiedBackup['summary'],
+  tool: Tool,
+  { yes }: RestoreRequest,
+): number {
+  if (canBump(tool.version)) return chooseBump(summary);
+  if (!yes) return 0;
+  throw new DrillError(
+    `etcd ${tool.version} cannot raise the revision, so clients that watch would miss changes without an error. Name a newer tool with \`--etcdutl\` or \`--etcd\`, or run again with \`--bump-revision 0\` and restart those clients afterwards.`,
+  );
 }
 
 /** Includes the members named in the backup: they may run although the plan omits them. */

@@ -11,6 +11,7 @@ import { fingerprint, FingerprintSet } from '../snapshot/fingerprints.ts';
 import type { SnapshotSummary } from '../snapshot/open-snapshot.ts';
 import { storedKeys } from '../snapshot/stored-keys.ts';
 import { membersOf, verifyBackup } from '../take/verify-backup.ts';
+import { isChosenStart } from './choose-bump.ts';
 import { notComparable } from './not-comparable.ts';
 import { requireOneNewCluster } from './one-new-cluster.ts';
 import { withoutLearners } from './refuse-unfit.ts';
@@ -70,11 +71,11 @@ export async function verifyRestore(
   const expected = restoredRevision(summary, bump);
   const { revision, served, lost, changed, extra, differences } =
     (await compared(summary, client, expected)) ??
-    (await comparedRaised(summary, client, expected, bump));
+    (await comparedRaised(summary, client, expected));
   if (lost + changed + extra > 0) {
     const example = JSON.stringify(differences[0]?.key.toString());
     throw new DrillError(
-      `${client.target.member} does not have the data of ${path} at revision ${revision}: ${amount(lost, 'key')} lost, ${changed} changed, ${extra} not in the backup, for example ${example}. Did you restore another backup, or use another \`--bump-revision\`?`,
+      `${client.target.member} does not have the data of ${path} at revision ${revision}: ${amount(lost, 'key')} lost, ${changed} changed, ${extra} not in the backup, for example ${example}. Did you restore another backup?`,
       exitCode.violated,
     );
   }
@@ -91,8 +92,6 @@ export async function verifyRestore(
       `${client.target.member} was restored from a later backup than ${path}: it is at revision ${newest}, and the backup ends at ${revision}, but it has written at most ${amount(raftIndex, 'revision')} since its restore. Verify it with that backup, or restore this one.`,
       exitCode.violated,
     );
-  // What looks like a raised revision may be a compaction in a later backup, which has the writes after it, too.
-  if (newest > revision && newest - expected > raftIndex) throw compacted(client, expected, bump);
   // These requests add entries, so a restore that fails above must not get them: it would pass after some tries.
   await requireSameState(clients);
   for (const each of clients) await refuseStaleMembers(each, running);
@@ -193,28 +192,20 @@ async function compared(
 }
 
 /**
- * Compares the oldest revision that is left. After a restore with a raised revision, that is the restored one; it has the
- * keys of the backup only if nothing was written in between.
+ * Compares the oldest revision that is left. After a restore with a raised revision, that is the restored one, unless the
+ * cluster has compacted since.
  */
 async function comparedRaised(
   summary: SnapshotSummary,
   client: EtcdClient,
   expected: number,
-  bump: number,
 ): Promise<ComparedAt> {
   const { compactRevision } = await answerOf(client, openAdmin(client).hashKv(0, hashedWithinMs));
   const found = await compared(summary, client, compactRevision);
-  if (found && found.lost + found.changed + found.extra === 0) return found;
-  throw compacted(client, expected, bump);
-}
-
-function compacted(client: EtcdClient, expected: number, bump: number): DrillError {
-  const other =
-    bump === 0
-      ? 'It may have been restored from a later backup. If it was restored with `--bump-revision`, add the same flag here.'
-      : 'It may have been restored from a later backup, or with another `--bump-revision`.';
-  return new DrillError(
-    `${client.target.member} has compacted revision ${expected}, at which this backup restores, so its keys cannot be compared. ${other} Otherwise it was compacted since: verify a restore right after the start.`,
+  if (found && (found.lost + found.changed + found.extra === 0 || isChosenStart(compactRevision)))
+    return found;
+  throw new DrillError(
+    `${client.target.member} has compacted revision ${expected}, and its oldest revision, ${compactRevision}, differs from the backup. It was restored from another backup, or has compacted later writes: verify a restore right after the start.`,
     exitCode.inconclusive,
   );
 }

@@ -8,7 +8,7 @@ import { type Probed, restoredIds } from '../../backup/restore/running-members.t
 import type { SettledRestore } from '../../backup/restore/settle-plan.ts';
 import type { VerifiedBackup } from '../../backup/take/verify-backup.ts';
 import { defaultQuotaBytes } from '../../etcd/quota.ts';
-import { canBump, usualBump } from '../../etcd/restore-tool.ts';
+import { canBump } from '../../etcd/restore-tool.ts';
 import { quoted } from '../../lib/advice.ts';
 import { amount, visible } from '../../lib/format.ts';
 import { listed } from '../../lib/listed.ts';
@@ -78,16 +78,13 @@ export function doneLines(
       ? []
       : [`Next: restore ${others} with the commands of the plan, unless that is done.`]),
     `${others === '' ? 'Next' : 'Then'}: ${ofRoot}start all members${quotaText(summary)}, and run${summary.authEnabled ? ', as a user with the role `root`,' : ''}`,
-    `  ${program()} restore verify ${quoted(plan.snapshot)} --endpoints HOST:PORT,…${verifyFlags(plan.bump, summary)}`,
+    `  ${program()} restore verify ${quoted(plan.snapshot)} --endpoints HOST:PORT,…${verifyFlags(summary)}`,
   ];
 }
 
 /** What `restore verify` has to know about a restore, each flag after a space. */
-export const verifyFlags = (
-  bump: number | undefined,
-  { isRaw }: SettledRestore['summary'],
-): string =>
-  `${bump === undefined ? '' : ` --bump-revision ${bump}`}${isRaw ? ' --skip-hash-check' : ''}`;
+export const verifyFlags = ({ isRaw }: SettledRestore['summary']): string =>
+  isRaw ? ' --skip-hash-check' : '';
 
 function placeOf({ dataDir, walDir }: PlannedMember): string {
   if (walDir === undefined) return `${dataDir}`;
@@ -152,27 +149,16 @@ function answerLines(probed: readonly Probed[]): string[] {
   ];
 }
 
-/** The same bump would lead to revisions that clients have seen already. */
-export const restoredBefore = `  if the cluster was restored after this backup was taken, add ${usualBump} to the \`--bump-revision\` used then`;
-
 function revisionLines({ bump, tool }: RestorePlan, summary: SettledRestore['summary']): string[] {
   if (bump !== undefined)
     return [
-      `  the revision continues from ${restoredRevision(summary, bump)}; etcd cancels watches of older revisions`,
-      restoredBefore,
+      `  the revision continues from ${restoredRevision(summary, bump)}; older ones count as compacted, so watchers read everything again`,
     ];
-  const remedy = canBump(tool.version)
-    ? `make the plan again with \`--bump-revision ${usualBump} --mark-compacted\``
-    : `restart clients that watch (etcd ${tool.version} cannot continue the revision)`;
-  if (summary.kubernetes)
-    return [
-      `  WARNING: the revision goes back to ${summary.revision}: API servers, controllers and kubelets that keep running go on showing deleted objects;`,
-      `    to prevent that, ${remedy}`,
-    ];
-  return [
-    `  the revision goes back to ${summary.revision}: watchers of later revisions get no events, and no error;`,
-    `    to prevent that, ${remedy}`,
-  ];
+  const reason = canBump(tool.version) ? '' : `, because etcd ${tool.version} cannot raise it`;
+  const clients = summary.kubernetes
+    ? 'all API servers, controllers and kubelets, or they go on showing deleted objects'
+    : 'all clients that watch, or they miss changes without an error';
+  return [`  WARNING: the revision goes back to ${summary.revision}${reason}: restart ${clients}`];
 }
 
 /** What the backup restores besides keys. */

@@ -1,20 +1,20 @@
-import type { SettledRestore } from '../../backup/restore/settle-plan.ts';
-import { canBump, usualBump } from '../../etcd/restore-tool.ts';
+import type { PlannedMember } from '../../backup/restore/planned-member.ts';
 import { DrillError } from '../../lib/errors.ts';
+import type { RestoreFlags } from './restore-flags.ts';
 
-/** The value of `--bump-revision`; etcd takes it only together with `--mark-compacted`. */
-export function readBump(bump: number | undefined, markCompacted: boolean): number | undefined {
-  if ((bump !== undefined) === markCompacted) return bump;
-  throw new DrillError(
-    markCompacted
-      ? '`--mark-compacted` needs `--bump-revision N`: etcd takes both or neither.'
-      : '`--bump-revision` needs `--mark-compacted`: without it, watchers of old revisions wait forever.',
-  );
-}
-
-/** API servers that keep running trust what they remember, unless the revision is raised. */
-export function raisedForKubernetes(settled: SettledRestore): SettledRestore {
-  const { plan, summary } = settled;
-  if (!summary.kubernetes || plan.bump !== undefined || !canBump(plan.tool.version)) return settled;
-  return { ...settled, plan: { ...plan, bump: usualBump } };
+/** The value of `--bump-revision`; without one, the plan chooses a value, which other hosts could not know. */
+export function readBump(
+  flags: Pick<RestoreFlags, 'bump-revision' | 'mark-compacted' | 'yes'>,
+  members: readonly PlannedMember[] = [],
+): number | undefined {
+  const bump = flags['bump-revision'];
+  if (bump === 0 && flags['mark-compacted'])
+    throw new DrillError(
+      '`--mark-compacted` needs a raised revision: remove it, or `--bump-revision 0`.',
+    );
+  if (bump === undefined && flags.yes && members.some(({ dataDir }) => dataDir === undefined))
+    throw new DrillError(
+      '`--yes` for only some members needs `--bump-revision`: each host would choose another value, and the members would differ. Run the command without `--yes` first: the plan has the command for each host, with one value. If other hosts are restored already, use their value, or `--bump-revision 0` if they had none.',
+    );
+  return bump;
 }

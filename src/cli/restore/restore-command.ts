@@ -11,7 +11,7 @@ export type SharedFlags = Pick<
 
 /**
  * The command that carries out a plan on this host, or on the host of the member `elsewhere`. All hosts
- * use the same token: with two tokens there would be two clusters.
+ * use the same token and bump: otherwise there would be two clusters, or members that differ.
  */
 export function restoreCommand(
   plan: Pick<RestorePlan, 'snapshot' | 'members' | 'token' | 'bump'>,
@@ -24,7 +24,7 @@ export function restoreCommand(
     file: snapshot,
     member: members.map((member) => memberText(member, elsewhere)),
     'wal-dir': walTexts(members, elsewhere),
-    ...(bump !== undefined && { 'bump-revision': bump, 'mark-compacted': true }),
+    'bump-revision': bump ?? 0,
     token,
     yes: true,
   };

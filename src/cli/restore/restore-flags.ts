@@ -28,10 +28,11 @@ export const restoreFlags = {
   }),
   ...inGroup('Revisions', {
     'bump-revision': flag.integer(
-      { min: 1, max: 1e15 },
-      'Raise the revision by N, so that watchers miss nothing',
+      { min: 0, max: 1e15 },
+      'Raise the revision by N for watchers; 0 keeps it',
+      { otherwise: 'chosen by the plan' },
     ),
-    'mark-compacted': flag.switch('Cancel watches of old revisions; needs --bump-revision'),
+    'mark-compacted': flag.switch('Cancel watches of old revisions, as every bump does'),
   }),
   'skip-hash-check': skipHashCheck,
   'old-cluster-stopped': flag.switch(

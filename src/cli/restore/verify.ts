@@ -20,7 +20,8 @@ export default command({
     on,
     'bump-revision': {
       ...restoreFlags['bump-revision'],
-      help: 'Use the same value as for the restore',
+      help: 'Expect the revision to be raised by N',
+      otherwise: 'found in the cluster',
     },
     'skip-hash-check': skipHashCheck,
     ...accessFlags,

@@ -68,7 +68,7 @@ test.each([undefined, 1000])(
     await expect(verifyRestore(snapshot, [client], how)).rejects.toMatchObject({
       code: exitCode.inconclusive,
       message: expect.stringMatching(
-        `^m1 has compacted revision ${10 + (bump ?? 0)}, at which this backup restores, .* verify a restore right after the start\\.$`,
+        `^m1 has compacted revision ${10 + (bump ?? 0)}, and its oldest revision, .* verify a restore right after the start\\.$`,
       ) as string,
     });
   },

@@ -506,20 +506,27 @@ test('prints no hash of a later revision if etcd does not hash that of the backu
   expect(line).toMatch(/ keys at revision 10, at its endpoint$/);
 });
 
-test('finds a raised revision by itself, and names the flag if keys were written since', async () => {
-  const raised = { latest: 1010n, compactions: [1010n] };
-  expect(await verifyRestore(snapshot, [await member('m1', raised)])).toMatchObject({
-    revision: 1010,
+test('finds a raised revision by itself, also if keys were written since', async () => {
+  for (const latest of [1010n, 1020n]) {
+    const raised = await member('m1', { latest, compactions: [1010n] });
+    expect(await verifyRestore(snapshot, [raised])).toMatchObject({ revision: 1010 });
+  }
+});
+
+test('tells another backup from a later compaction by the revision that a plan chooses', async () => {
+  const verify = async (oldest: bigint) =>
+    verifyRestore(snapshot, [
+      await member('m1', { latest: oldest, compactions: [oldest], extra: true }),
+    ]);
+  await expect(verify(3_000_000_100_000n)).rejects.toMatchObject({
+    code: exitCode.violated,
+    message: expect.stringContaining('0 keys lost, 0 changed, 1 not in the backup'),
   });
-  const changedSince = await member('m2', { ...raised, extra: true });
-  await expect(verifyRestore(snapshot, [changedSince])).rejects.toMatchObject({
+  await expect(verify(3_000_000_100_001n)).rejects.toMatchObject({
     code: exitCode.inconclusive,
     message:
-      'm2 has compacted revision 10, at which this backup restores, so its keys cannot be compared. It may have been restored from a later backup. If it was restored with `--bump-revision`, add the same flag here. Otherwise it was compacted since: verify a restore right after the start.',
+      'm1 has compacted revision 10, and its oldest revision, 3000000100001, differs from the backup. It was restored from another backup, or has compacted later writes: verify a restore right after the start.',
   });
-  await expect(verifyRestore(snapshot, [changedSince], { bump: 900 })).rejects.toThrow(
-    'It may have been restored from a later backup',
-  );
 });
 
 test('waits for the hash of a large database', async () => {
@@ -586,13 +593,9 @@ test('takes a grpc-proxy for no cluster of one member', async () => {
   });
 });
 
-test('does not take a compaction in a later backup for a raised revision', async () => {
-  const later = { latest: 106n, compactions: [105n], raftIndex: 4n };
-  await expect(verifyRestore(snapshot, [await member('m1', later)])).rejects.toMatchObject({
-    code: exitCode.inconclusive,
-  });
-  const since = await member('m2', { ...later, raftIndex: 100n });
-  expect(await verifyRestore(snapshot, [since])).toMatchObject({ revision: 105 });
+test('detects a later backup that has compacted the revision of this one', async () => {
+  const later = await member('m1', { latest: 110n, compactions: [105n], raftIndex: 4n });
+  await expect(verifyRestore(snapshot, [later])).rejects.toMatchObject({ code: exitCode.violated });
 });
 
 test('a cluster that now has other values does not serve the backup completely', async () => {

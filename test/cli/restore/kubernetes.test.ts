@@ -28,7 +28,8 @@ import { changed, goldenSnapshot, temporaryFolder, written } from '../../fixture
 
 beforeEach(() => {
   vi.stubEnv('DRILL_COMMAND', undefined);
-  return () => vi.unstubAllEnvs();
+  vi.setSystemTime('2026-01-02T00:00:00Z');
+  return () => vi.unstubAllEnvs().useRealTimers();
 });
 
 const flags = {
@@ -155,7 +156,7 @@ test('the commands for kubeadm run as printed, and keep the old data', () => {
 
   const { calls } = paste(restore, root);
   expect(calls).toEqual([
-    `drill restore /backups/x.db --member cp-1=https://10.0.0.1:2380=${folder}/restored-1a2b/cp-1 --bump-revision 1000000000 --mark-compacted --token drill-1a2b --yes`,
+    `drill restore /backups/x.db --member cp-1=https://10.0.0.1:2380=${folder}/restored-1a2b/cp-1 --bump-revision 8639999500 --token drill-1a2b --yes`,
   ]);
   mkdirSync(join(folder, 'restored-1a2b/cp-1'), { recursive: true });
   expect(paste(start, root).stderr).toContain('No restored data has arrived');
@@ -534,7 +535,7 @@ test('the steps ask the named program only for what it can do', async () => {
   const named = { ...flags, file: written(temporary.path, snapshot), etcdutl };
   const text = (await kubernetesProcedure(named))?.join('\n');
   expect(text).toContain('WARNING: etcd 3.4.23 cannot raise the revision');
-  expect(text).not.toContain('--bump-revision');
+  expect(text).toContain('--bump-revision 0 ');
   await expect(
     kubernetesProcedure({ ...named, 'bump-revision': 1000, 'mark-compacted': true }),
   ).rejects.toThrow('etcd 3.4.23 cannot bump revisions');
@@ -543,17 +544,17 @@ test('the steps ask the named program only for what it can do', async () => {
 test('k3s needs a complete snapshot, and old versions of etcd cannot raise the revision', () => {
   const raw = { summary: { ...summary, isRaw: true as const } };
   expect(() => procedure('k3s', { backup: raw })).toThrow('k3s restores no raw copy');
-  expect(procedure('kubeadm', { backup: raw }).join()).toContain('--bump-revision 1000000000');
+  expect(procedure('kubeadm', { backup: raw }).join()).toContain('--bump-revision 8639999500');
   const old = { summary, manifest: { ...manifest, etcdVersion: '3.5.9' } };
   const text = procedure('kubeadm', { backup: old }).join('\n');
   expect(text).toContain('WARNING: etcd 3.5.9 cannot raise the revision');
-  expect(text).not.toContain('--bump-revision');
+  expect(text).toContain('--bump-revision 0 ');
 });
 
 test('verifies a restore with the flags that it needs', () => {
   const backup = { summary: { ...summary, isRaw: true as const } };
   expect(procedure('kubeadm', { backup, on: '/c.yaml' })).toContain(
-    'drill restore verify /backups/x.db --on /c.yaml --bump-revision 1000000000 --skip-hash-check',
+    'drill restore verify /backups/x.db --on /c.yaml --skip-hash-check',
   );
 });
 

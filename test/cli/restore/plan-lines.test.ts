@@ -1,6 +1,5 @@
 import { beforeEach, expect, test, vi } from 'vitest';
 import { doneLines, planLines } from '../../../src/cli/restore/plan-lines.ts';
-import { raisedForKubernetes } from '../../../src/cli/restore/read-bump.ts';
 import { readToken } from '../../../src/cli/restore/read-token.ts';
 import { restoreCommand } from '../../../src/cli/restore/restore-command.ts';
 import type { Answer } from '../../../src/backup/restore/running-members.ts';
@@ -35,7 +34,7 @@ const flags = {
   'skip-hash-check': false,
 };
 const shared =
-  "--endpoints 10.0.0.1:2379,10.0.0.2:2379 --etcdutl '/opt/my tools/etcdutl' --bump-revision 1000 --mark-compacted --new-addresses --token drill-token --yes";
+  "--endpoints 10.0.0.1:2379,10.0.0.2:2379 --etcdutl '/opt/my tools/etcdutl' --bump-revision 1000 --new-addresses --token drill-token --yes";
 
 test('the command for this host has the token and all flags of the plan, quoted for the shell', () => {
   expect(restoreCommand(plan, flags)).toBe(
@@ -171,33 +170,23 @@ test('says how old the backup is, and what its alarm needs', () => {
   );
 });
 
-test('the plan of a Kubernetes backup raises the revision, and warns if it does not', () => {
+test('says what to restart if the revision goes back', () => {
   const { bump: _, ...plain } = plan;
   const resources = [{ resource: 'pods', objects: 1, bytes: 10 }];
   const kubernetes = { resources, encryptedWith: [], needsToken: false };
   const settled = { plan: plain, summary: { ...summary, kubernetes }, probed: [] };
-  const raised = raisedForKubernetes(settled);
-  expect(restoreCommand(raised.plan, flags)).toContain(
-    '--bump-revision 1000000000 --mark-compacted',
-  );
   expect(planLines(settled, flags)).toContain(
-    '  WARNING: the revision goes back to 500: API servers, controllers and kubelets that keep running go on showing deleted objects;',
+    '  WARNING: the revision goes back to 500: restart all API servers, controllers and kubelets, or they go on showing deleted objects',
   );
-  expect(raisedForKubernetes({ ...settled, summary })).toEqual({ ...settled, summary });
-  const old = { ...settled, plan: { ...plain, tool: { ...plan.tool, version: '3.5.9' } } };
-  expect(raisedForKubernetes(old)).toBe(old);
 });
 
-test('recommends a bump only if the tool can do it', () => {
-  const { bump: _, ...plain } = plan;
+test('warns of a tool that is older than the cluster', () => {
   const lines = (version: string): string => {
-    const old = { ...plain, tool: { ...plan.tool, version } };
+    const old = { ...plan, tool: { ...plan.tool, version } };
     return planLines({ plan: old, summary, probed: [] }, flags).join('\n');
   };
-  expect(lines('3.5.35')).toContain('again with `--bump-revision 1000000000 --mark-compacted`');
   expect(lines('3.5.35')).toContain('the cluster ran etcd 3.6, so this is a downgrade');
   expect(lines('3.6.16')).not.toContain('downgrade');
-  expect(lines('3.5.9')).toContain('restart clients that watch (etcd 3.5.9 cannot');
 });
 
 test('requires `--token` if several hosts would each create one', () => {
@@ -263,9 +252,3 @@ test.for([
     );
   },
 );
-
-test('warns that the bump of an earlier restore is too small', () => {
-  expect(planLines({ plan, summary, probed: [] }, flags).join()).toContain(
-    'add 1000000000 to the `--bump-revision` used then',
-  );
-});

@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
@@ -68,4 +68,61 @@ test('needs no confirmation for a member that refuses connections', async () => 
   const { stdout } = await hostWith(await freePort()).restore();
   expect(commandOf(stdout)).toContain('--yes');
   expect(stdout).not.toContain('--old-cluster-stopped');
+});
+
+const argumentsIn = (dataDir: string): string =>
+  readFileSync(join(dataDir, 'member/arguments'), 'utf8');
+
+test.each([
+  [[], /--bump-revision=\d{13,} --mark-compacted\n$/],
+  [['--mark-compacted'], /--bump-revision=\d{13,} --mark-compacted\n$/],
+  [['--bump-revision', '1000'], /--bump-revision=1000 --mark-compacted\n$/],
+  [['--bump-revision', '1000', '--mark-compacted'], /--bump-revision=1000 --mark-compacted\n$/],
+  [['--bump-revision', '0'], /--data-dir=\S+\n$/],
+])('with the flags %j, the tool gets %s', async (flags, end) => {
+  const { dataDir, restore } = hostWith(await freePort());
+  expect(await restore(...flags, '--yes')).toMatchObject({ exitCode: 0 });
+  expect(argumentsIn(dataDir)).toMatch(end);
+});
+
+test('refuses to mark a revision as compacted that it does not raise', async () => {
+  const { restore } = hostWith(await freePort());
+  expect(await restore('--bump-revision', '0', '--mark-compacted')).toMatchObject({
+    exitCode: 3,
+    stderr: expect.stringContaining(
+      '`--mark-compacted` needs a raised revision: remove it, or `--bump-revision 0`.',
+    ),
+  });
+});
+
+test('gives every host the same bump, and restores only some members only with it', async () => {
+  const { dataDir, restore } = hostWith(await freePort());
+  const other = ['--member', `m2=http://127.0.0.1:${await freePort()}`];
+  expect(await restore(...other, '--token', 'drill-token', '--yes')).toMatchObject({
+    exitCode: 3,
+    stderr: expect.stringContaining(
+      '`--yes` for only some members needs `--bump-revision`: each host would choose another value, and the members would differ. Run the command without `--yes` first: the plan has the command for each host, with one value. If other hosts are restored already, use their value, or `--bump-revision 0` if they had none.',
+    ),
+  });
+  const { stdout } = await restore(...other);
+  const [there, here] = stdout.match(/(?<=--bump-revision )\d+/g) ?? [];
+  expect(there).toBe(here);
+  expect(await drillHere(commandOf(stdout))).toMatchObject({ exitCode: 0 });
+  expect(argumentsIn(dataDir)).toContain(`--bump-revision=${here} --mark-compacted`);
+});
+
+test('takes the revision back with a tool that cannot raise it only if that is confirmed', async () => {
+  const { dataDir, restore } = hostWith(await freePort(), '3.5.9');
+  expect(await restore('--yes')).toMatchObject({
+    exitCode: 3,
+    stderr: expect.stringContaining(
+      'etcd 3.5.9 cannot raise the revision, so clients that watch would miss changes without an error. Name a newer tool with `--etcdutl` or `--etcd`, or run again with `--bump-revision 0` and restart those clients afterwards.',
+    ),
+  });
+  const { stdout } = await restore();
+  expect(stdout).toContain(
+    '  WARNING: the revision goes back to 10, because etcd 3.5.9 cannot raise it: restart all clients that watch, or they miss changes without an error\n',
+  );
+  expect(await drillHere(commandOf(stdout))).toMatchObject({ exitCode: 0 });
+  expect(argumentsIn(dataDir)).not.toContain('--bump-revision');
 });

@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { join, resolve } from 'node:path';
 import { mayLackNames } from '../../../backup/restore/added-members.ts';
+import { chooseBump } from '../../../backup/restore/choose-bump.ts';
 import { findTool } from '../../../backup/restore/find-tool.ts';
 import type { Distribution } from '../../../backup/snapshot/kubernetes.ts';
 import {
@@ -9,19 +10,13 @@ import {
   verifyBackup,
 } from '../../../backup/take/verify-backup.ts';
 import { printSteps } from '../../../docker/setup/print-steps.ts';
-import { canBump, restoreTool, usualBump } from '../../../etcd/restore-tool.ts';
+import { canBump, restoreTool } from '../../../etcd/restore-tool.ts';
 import { quoted } from '../../../lib/advice.ts';
 import { DrillError } from '../../../lib/errors.ts';
 import { listed } from '../../../lib/listed.ts';
 import { visible } from '../../../lib/format.ts';
 import { commandLine } from '../../command-line.ts';
-import {
-  inheritedLines,
-  quotaLines,
-  restoredBefore,
-  sourceLines,
-  verifyFlags,
-} from '../plan-lines.ts';
+import { inheritedLines, quotaLines, sourceLines, verifyFlags } from '../plan-lines.ts';
 import { readBump } from '../read-bump.ts';
 import { restoreCommand } from '../restore-command.ts';
 import { type RestoreFlags, restoreFlags } from '../restore-flags.ts';
@@ -77,7 +72,7 @@ export async function kubernetesProcedure(flags: RestoreFlags): Promise<string[]
 async function namedToolVersion(flags: RestoreFlags): Promise<string | undefined> {
   const { etcd, etcdutl } = flags;
   if (etcd === undefined && etcdutl === undefined) return undefined;
-  const bump = readBump(flags['bump-revision'], flags['mark-compacted']);
+  const bump = readBump(flags);
   return (await findTool({ etcd, etcdutl, bump, announce: printSteps(process.stderr) })).version;
 }
 
@@ -116,17 +111,14 @@ export interface Procedure extends FoundServers {
 export function procedureLines(procedure: Procedure, flags: RestoreFlags): string[] {
   const { path, backup, distribution, warnings, toolVersion } = procedure;
   const tooOld = [backup.manifest?.etcdVersion, toolVersion].find((each) => each && !canBump(each));
-  const given = readBump(flags['bump-revision'], flags['mark-compacted']);
-  const bump = given ?? (tooOld === undefined ? usualBump : undefined);
+  const bump = readBump(flags) ?? (tooOld === undefined ? chooseBump(backup.summary) : 0);
+  const reason = tooOld ? `etcd ${tooOld} cannot raise the revision` : 'the revision goes back';
   return [
     ...sourceLines(path, backup),
     ...inheritedLines(backup.summary),
-    ...(distribution === 'kubeadm' && bump === undefined
-      ? [
-          `  WARNING: etcd ${tooOld} cannot raise the revision: also restart operators and other pods that watch Kubernetes`,
-        ]
+    ...(distribution === 'kubeadm' && bump === 0
+      ? [`  WARNING: ${reason}: also restart operators and other pods that watch Kubernetes`]
       : []),
-    ...(distribution === 'kubeadm' && bump !== undefined ? [restoredBefore] : []),
     ...quotaLines(backup.summary, (bytes) =>
       distribution === 'kubeadm'
         ? `see that etcd.yaml on every host has \`--quota-backend-bytes=${bytes}\` or more`
@@ -172,7 +164,7 @@ const stepLines = ({ title, notes = [], lines }: Step, index: number): string[] 
   ...lines,
 ];
 
-function stepsOf(procedure: Procedure, flags: RestoreFlags, bump: number | undefined): Step[] {
+function stepsOf(procedure: Procedure, flags: RestoreFlags, bump: number): Step[] {
   const { path, backup, distribution, servers, id, folder } = procedure;
   if (distribution !== 'kubeadm') {
     if (!backup.summary.isRaw) return rancherSteps(distribution, servers, { id, backup: path });
@@ -186,13 +178,13 @@ function stepsOf(procedure: Procedure, flags: RestoreFlags, bump: number | undef
     peerUrls,
     dataDir: join(restored, name),
   }));
-  const plan = { snapshot: path, members, token: `drill-${id}`, ...(bump && { bump }) };
+  const plan = { snapshot: path, members, token: `drill-${id}`, bump };
   return kubeadmSteps(servers, {
     id,
     restored,
     restore: restoreCommand(plan, flags),
     verify:
       flags.on &&
-      `${process.env['DRILL_COMMAND'] ?? 'drill'} restore verify ${quoted(path)} --on ${quoted(resolve(flags.on))}${verifyFlags(bump, backup.summary)}`,
+      `${process.env['DRILL_COMMAND'] ?? 'drill'} restore verify ${quoted(path)} --on ${quoted(resolve(flags.on))}${verifyFlags(backup.summary)}`,
   });
 }

@@ -1,0 +1,25 @@
+import { usualBump } from '../../etcd/restore-tool.ts';
+import type { SnapshotSummary } from '../snapshot/open-snapshot.ts';
+import { restoredRevision } from './restored-revision.ts';
+
+/** More than etcd can write. For 30 years, revisions stay within the 14 digits that clients in Lua keep. */
+const revisionsPerSecond = 100_000;
+const originMs = Date.UTC(2026, 0, 1);
+
+/**
+ * The `--bump-revision` that takes a backup beyond every revision that clients have seen. The restored revision follows
+ * the clock, so it is also beyond those of an earlier restore, of which the backup knows nothing.
+ */
+export function chooseBump(summary: SnapshotSummary, nowMs = Date.now()): number {
+  const seconds = Math.floor((nowMs - originMs) / 1000);
+  const byClock = Math.max(seconds * revisionsPerSecond, usualBump);
+  // Only a wrong clock or a bump by hand puts a backup ahead.
+  const ahead = summary.revision < byClock ? 0 : summary.revision;
+  const start = byClock + Math.ceil(ahead / revisionsPerSecond) * revisionsPerSecond;
+  const newestRecord = restoredRevision(summary, start) - start;
+  return start - newestRecord;
+}
+
+/** Whether a restore with such a bump starts at this revision. Only one compaction in 100,000 looks the same. */
+export const isChosenStart = (revision: number): boolean =>
+  revision >= usualBump && revision % revisionsPerSecond === 0;
