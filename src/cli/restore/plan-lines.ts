@@ -78,13 +78,15 @@ export function doneLines(
       ? []
       : [`Next: restore ${others} with the commands of the plan, unless that is done.`]),
     `${others === '' ? 'Next' : 'Then'}: ${ofRoot}start all members${quotaText(summary)}, and run${summary.authEnabled ? ', as a user with the role `root`,' : ''}`,
-    `  ${program()} restore verify ${quoted(plan.snapshot)} --endpoints HOST:PORT,…${verifyFlags(summary)}`,
+    `  ${program()} restore verify ${quoted(plan.snapshot)} --endpoints HOST:PORT,…${verifyFlags(plan.members.length, summary)}`,
   ];
 }
 
 /** What `restore verify` has to know about a restore, each flag after a space. */
-export const verifyFlags = ({ isRaw }: SettledRestore['summary']): string =>
-  isRaw ? ' --skip-hash-check' : '';
+export function verifyFlags(members: number, summary: SettledRestore['summary']): string {
+  const isShrunk = members === 1 && summary.members.length > 1;
+  return `${summary.isRaw ? ' --skip-hash-check' : ''}${isShrunk ? ' --new-addresses' : ''}`;
+}
 
 function placeOf({ dataDir, walDir }: PlannedMember): string {
   if (walDir === undefined) return `${dataDir}`;

@@ -179,6 +179,40 @@ function served() {
   }));
 }
 
+/** Runs the command for a single member with the users of the backup. */
+async function verified(state: Parameters<typeof member>[1]) {
+  const { target } = await member('m1', {
+    ids: [1n],
+    latest: 10n,
+    hasAuth: true,
+    users: ['root'],
+    ...state,
+  });
+  return await drillHere(['restore', 'verify', snapshot, '--endpoints', target.address]);
+}
+
+test('is inconclusive while an alarm is active', async () => {
+  expect(await verified({})).toMatchObject({ exitCode: 0 });
+  expect(await verified({ alarms: [AlarmType.NOSPACE] })).toMatchObject({
+    exitCode: 2,
+    stdout: expect.stringMatching(
+      /^inconclusive: .*\n {2}the alarm NOSPACE is active, so the cluster refuses writes: `.*drill diagnose` says how to clear it\n/,
+    ),
+  });
+});
+
+test('is inconclusive for one member of several, unless that is intended', async () => {
+  const proof = await verifyRestore(snapshot, [await member('m1', { ids: [1n], latest: 10n })]);
+  const alone = { ...proof, missingAccess: [], users: 0, formerMembers: 3 };
+  expect(verifiedLines(alone, 'a.db')).toEqual([
+    expect.stringMatching(/^inconclusive: /),
+    '  it has one member, and the backup lists 3: if other hosts were restored, too, they run separate clusters. If one member is intended, run again with `--new-addresses`',
+  ]);
+  expect(verifiedLines(alone, 'a.db', { isShrunk: true })).toEqual([
+    expect.stringMatching(/^verified: /),
+  ]);
+});
+
 test('detects members that differed after the restore, and agree only since a write', async () => {
   const clients = [
     await member('m1'),
@@ -333,12 +367,15 @@ test('rejects the old cluster', async () => {
   await expect(verifyRestore(snapshot, [restored, old])).rejects.toThrow(/^m1 .* the old cluster/);
 });
 
-test('accepts a restore with the old token by its short log, and warns', async () => {
+test('is inconclusive for a restore with the old token, which it tells by the short log', async () => {
   const [old] = (await openSnapshot(snapshot)).members;
   const memberId = BigInt(`0x${old?.id}`);
-  const restored = await member('m1', { memberId, ids: [memberId], latest: 10n, raftIndex: 3n });
-  const lines = verifiedLines(await verifyRestore(snapshot, [restored]), 'a.db').join('\n');
-  expect(lines).toMatch(/191 keys.*WARNING: it was restored or started with the old token/s);
+  expect(await verified({ memberId, ids: [memberId], raftIndex: 3n })).toMatchObject({
+    exitCode: 2,
+    stdout: expect.stringMatching(
+      /^inconclusive: .*191 keys.*\n {2}it has the token of the old cluster, or etcd has ignored the restored log, so a member with old data could join\. Restore again with a new token/,
+    ),
+  });
 });
 
 test('rejects a database with members that the cluster does not list, since 3.6', async () => {
@@ -453,9 +490,6 @@ test('names the members that were not asked, also if one was asked twice', async
     expect.stringContaining('40 later revisions'),
     expect.stringContaining("WARNING: it now lacks 1 of the backup's"),
   ]);
-  expect(verifiedLines({ ...whole, formerMembers: 3 }, 'backup.db')[1]).toMatch(
-    /^ {2}WARNING: it has one member, and the backup lists 3/,
-  );
   expect(
     verifiedLines({ ...whole, keys: 0, leasedKeys: 0, users: 0, newest: 10 }, 'backup.db'),
   ).toEqual([

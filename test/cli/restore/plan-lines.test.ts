@@ -133,6 +133,16 @@ test('says to restore the other hosts before anything starts, and to raise the q
   );
 });
 
+test('tells `restore verify` that one member of several is intended', () => {
+  const several = { ...summary, members: [...summary.members, ...summary.members] };
+  const verifyOf = (planned: typeof members) =>
+    doneLines({ plan: { ...plan, members: planned }, summary: several, probed: [] }, () => 0).at(
+      -1,
+    );
+  expect(verifyOf(members.slice(0, 1))).toMatch(/ --new-addresses$/);
+  expect(verifyOf(members)).not.toContain('--new-addresses');
+});
+
 test('says that a database would soon be full', () => {
   const close = { ...summary, databaseBytes: 1.9 * 2 ** 30 };
   expect(planLines({ plan, summary: close, probed: [] }, flags)).toContain(

@@ -185,6 +185,6 @@ function stepsOf(procedure: Procedure, flags: RestoreFlags, bump: number): Step[
     restore: restoreCommand(plan, flags),
     verify:
       flags.on &&
-      `${process.env['DRILL_COMMAND'] ?? 'drill'} restore verify ${quoted(path)} --on ${quoted(resolve(flags.on))}${verifyFlags(backup.summary)}`,
+      `${process.env['DRILL_COMMAND'] ?? 'drill'} restore verify ${quoted(path)} --on ${quoted(resolve(flags.on))}${verifyFlags(servers.length, backup.summary)}`,
   });
 }
