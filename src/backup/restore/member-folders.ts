@@ -1,9 +1,10 @@
 import { randomUUID } from 'node:crypto';
 import { existsSync, readdirSync, type Stats, statSync } from 'node:fs';
-import { chmod, lchown, mkdir, open, readdir, rename, rm, rmdir } from 'node:fs/promises';
+import { chmod, lchown, open, readdir, rename, rm, rmdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { quoted } from '../../lib/advice.ts';
 import { DrillError, explained } from '../../lib/errors.ts';
+import { makeFolder, privateFolder } from '../../lib/private-folder.ts';
 import { tryLock } from '../../lib/try-lock.ts';
 import type { LocalMember } from './planned-member.ts';
 
@@ -11,7 +12,7 @@ import type { LocalMember } from './planned-member.ts';
 const unfinished = '.drill-restoring';
 const lockFile = 'lock';
 /** Entries that may be in an empty data directory. */
-const harmless = new Set([unfinished, 'lost+found']);
+const harmless = new Set([unfinished, 'lost+found', '.gitignore']);
 
 interface Folder {
   readonly owner: string;
@@ -57,26 +58,21 @@ export async function fillFolders(
   const staging = join(unfinished, randomUUID());
   await using cleanup = new AsyncDisposableStack();
   for (const folder of folders) {
-    await inFolder(folder, (path) => makeFolder(path, cleanup));
+    await inFolder(folder, (path) => makeOwned(path, cleanup));
     await inFolder(folder, () => lockFolder(folder, cleanup));
   }
   refuseOccupied(members);
   await fill(staging);
   for (const folder of folders) refuseStarted(folder);
-  for (const folder of folders) await inFolder(folder, (path) => putInPlace(path, staging));
+  for (const folder of folders) await inFolder(folder, () => putInPlace(folder, staging));
 }
 
 /** New parents get the usual mode, because the user of etcd has to pass through them. */
-async function makeFolder(
-  path: string,
-  cleanup: AsyncDisposableStack,
-  mode = 0o700,
-): Promise<void> {
+async function makeOwned(path: string, cleanup: AsyncDisposableStack, mode = 0o700): Promise<void> {
   if (existsSync(path)) return;
-  await makeFolder(dirname(path), cleanup, 0o755);
+  await makeOwned(dirname(path), cleanup, 0o755);
   cleanup.defer(() => removeIfEmpty(path));
-  await mkdir(path, { recursive: true, mode });
-  await giveTo(statSync(dirname(path)), path);
+  if (makeFolder(path, mode)) await giveTo(statSync(dirname(path)), path);
 }
 
 async function removeIfEmpty(path: string): Promise<void> {
@@ -88,8 +84,7 @@ async function lockFolder(
   { owner, what, path }: Folder,
   cleanup: AsyncDisposableStack,
 ): Promise<void> {
-  const subfolder = join(path, unfinished);
-  await mkdir(subfolder, { recursive: true, mode: 0o700 });
+  const subfolder = privateFolder(join(path, unfinished));
   const lock = cleanup.use(tryLock(join(subfolder, lockFile)));
   if (lock === undefined)
     throw new DrillError(
@@ -97,7 +92,7 @@ async function lockFolder(
     );
   cleanup.defer(() => removePatiently(subfolder));
   for (const entry of await readdir(subfolder))
-    if (entry !== lockFile) await removePatiently(join(subfolder, entry));
+    if (entry !== lockFile && entry !== '.gitignore') await removePatiently(join(subfolder, entry));
 }
 
 /** An interrupted tool may still be writing. */
@@ -162,8 +157,10 @@ async function giveTo({ uid, gid }: Stats, path: string): Promise<void> {
   await lchown(path, uid, gid);
 }
 
-async function putInPlace(path: string, staging: string): Promise<void> {
+async function putInPlace({ what, path }: Folder, staging: string): Promise<void> {
   const source = join(path, staging);
+  // Beside `member`, the file would survive `rm -r DATA-DIR/*`, and kubeadm would then find the folder not empty.
+  await writeFile(join(source, what === 'data directory' ? 'member' : '', '.gitignore'), '*\n');
   await giveTo(statSync(path), source);
   for (const entry of await readdir(source)) await rename(join(source, entry), join(path, entry));
   await chmod(path, 0o700);

@@ -84,3 +84,19 @@ test('creates missing parents, and removes them again if the restore fails', asy
   expect(readdirSync(dataDir)).toEqual(['member']);
   expect(statSync(dataDir).mode & 0o777).toBe(0o700);
 });
+
+test('Git takes none of the restored files, finished or not', async () => {
+  using folder = temporaryFolder();
+  const git = (words: string) => execSync(`git ${words}`, { cwd: folder.path, encoding: 'utf8' });
+  git('init --quiet');
+  const [dataDir, walDir] = [join(folder.path, 'data'), join(folder.path, 'wal')];
+  await fillFolders([{ name: 'm1', peerUrls: [], dataDir, walDir }], async (staging) => {
+    for (const path of [join(dataDir, staging, 'member'), join(walDir, staging)]) {
+      mkdirSync(path, { recursive: true });
+      writeFileSync(join(path, 'secret'), '');
+    }
+    expect(git('add --all --dry-run')).toBe('');
+  });
+  expect(git('add --all --dry-run')).toBe('');
+  expect([dataDir, walDir].map((path) => statSync(path).mode & 0o777)).toEqual([0o700, 0o700]);
+});

@@ -101,8 +101,12 @@ describe('a separate WAL directory', () => {
     const walDir = join(folder.path, 'wal-apart');
     mkdirSync(join(walDir, 'lost+found'), { recursive: true });
     await restoreFiles(planApart(dataDir, walDir));
-    expect(readdirSync(join(dataDir, 'member'))).toEqual(['snap']);
-    expect(readdirSync(walDir)).toEqual([expect.stringMatching(/\.wal$/), 'lost+found']);
+    expect(readdirSync(join(dataDir, 'member'))).toEqual(['.gitignore', 'snap']);
+    expect(readdirSync(walDir)).toEqual([
+      '.gitignore',
+      expect.stringMatching(/\.wal$/),
+      'lost+found',
+    ]);
     const files = { dataDir, walDir, credentials };
     await using etcd = await startSingleEtcd({
       request: 'go:3.7.3',
@@ -111,7 +115,7 @@ describe('a separate WAL directory', () => {
     });
     await using client = openClient({ member: 'm1', address: etcd.address, credentials });
     expect(await verifyRestore(snapshot, [client], {})).toMatchObject({ keys: 191, revision: 10 });
-    expect(readdirSync(join(dataDir, 'member'))).toEqual(['snap']);
+    expect(readdirSync(join(dataDir, 'member'))).toEqual(['.gitignore', 'snap']);
 
     await expect(restoreFiles(planApart(join(folder.path, 'next'), walDir))).rejects.toThrow(
       /^The WAL directory \S+wal-apart of m1 is not empty \(it has \S+\), and a restore never overwrites files: stop its etcd and move them away/,
