@@ -90,7 +90,8 @@ async function runTool(
       CapDrop: ['ALL'],
       // Backup and folders may belong to other users, which drill can read as root.
       CapAdd: ['DAC_OVERRIDE'],
-      SecurityOpt: ['no-new-privileges'],
+      // SELinux keeps containers from the host's files, and `:z` would relabel the user's folders for good.
+      SecurityOpt: ['no-new-privileges', 'label=disable'],
     },
     deadlineMs: toolWithinMs,
     ...(signal && { signal }),
