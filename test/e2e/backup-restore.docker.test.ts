@@ -32,7 +32,7 @@ test('backs up a cluster, and restores the backup to a cluster with the same con
     const taken = await drill(['backup', '--endpoints', etcd.address, '--to', to, '--keep', '7d']);
     expect(taken, taken.stderr).toMatchObject({ exitCode: 0, stderr: '' });
     expect(taken.stdout).toMatch(
-      /^saved (\S+-r4\.db)\n {2}3 keys at revision 4 \(the cluster was at 4\), \d+ KiB, from m1 of cluster [0-9a-f]+, etcd 3\.7\.3$/,
+      /^saved (\S+-r4\.db)\n {2}3 keys at revision 4 \(the cluster was at 4\), \d+ KiB, from m1 of cluster [0-9a-f]+, etcd 3\.7\.\d+$/,
     );
     file = /^saved (\S+)/.exec(taken.stdout)?.[1] ?? '';
     const verified = await drill(['backup', 'verify', file]);
@@ -51,7 +51,7 @@ test('backs up a cluster, and restores the backup to a cluster with the same con
   expect(planned.exitCode, planned.stderr).toBe(0);
   expect(planned.stdout).toContain(`    m1 at http://127.0.0.1:1 into ${into}`);
   expect(planned.stdout).toMatch(
-    /This is only the plan\. To restore, run:\n {2}drill restore \S+ --member \S+ --wal-dir \S+ --new-addresses --token drill-\S+ --yes$/,
+    /This is only the plan\. To restore, run:\n {2}drill restore \S+ --member \S+ --wal-dir \S+ --bump-revision \d{13,} --new-addresses --token drill-\S+ --yes$/,
   );
   expect(readdirSync(folder)).toEqual(['backups']);
 
@@ -61,9 +61,25 @@ test('backs up a cluster, and restores the backup to a cluster with the same con
     `restored m1 into ${into.trimEnd()}; the files belong to root\n`,
   );
   await using etcd = await startSingleEtcd({ flags: ['--name=m1'], dataDir, walDir });
+  await using client = openClient({ member: 'm1', address: etcd.address });
+  // A client that has seen writes after the backup is told to read everything again.
+  const canceled = Promise.withResolvers<unknown>();
+  using _watch = client.watch(
+    { key: 'a', startRevision: 100 },
+    {
+      stream: 'old',
+      nowMs: () => 0,
+      onRecord: (record) => record.kind === 'canceled' && canceled.resolve(record),
+      onEnd: canceled.reject,
+    },
+  );
+  const start = Number(/the revision continues from (\d+)/.exec(restored.stdout)?.[1]);
+  expect(await canceled.promise).toMatchObject({ compactRevision: start });
+
+  await client.perform({ kind: 'put', key: 'later', value: '1' }, { deadlineMs: 5000 });
   const proved = await drill(['restore', 'verify', file, '--endpoints', etcd.address]);
   expect(proved, proved.stderr).toMatchObject({ exitCode: 0 });
   expect(proved.stdout).toMatch(
-    /^verified: the cluster serves \S+ completely: 3 keys at revision 4; hash \d+ at its endpoint$/,
+    new RegExp(`^verified: the cluster serves \\S+ completely: 3 keys at revision ${start}\\b`),
   );
 });

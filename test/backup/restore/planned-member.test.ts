@@ -1,5 +1,4 @@
 import { expect, test } from 'vitest';
-import { readBump } from '../../../src/cli/restore/read-bump.ts';
 import { initialCluster, readMembers } from '../../../src/backup/restore/planned-member.ts';
 
 test('parses members and formats them for `--initial-cluster`', () => {
@@ -97,17 +96,6 @@ test.each<[string[], string]>([
   ],
 ])('rejects the WAL directories %j', (texts, message) => {
   expect(() => readMembers(here, texts)).toThrow(message);
-});
-
-test('`--bump-revision` and `--mark-compacted` need each other', () => {
-  expect(readBump(1000, true)).toBe(1000);
-  expect(readBump(undefined, false)).toBeUndefined();
-  expect(() => readBump(undefined, true)).toThrow(
-    '`--mark-compacted` needs `--bump-revision N`: etcd takes both or neither.',
-  );
-  expect(() => readBump(1000, false)).toThrow(
-    '`--bump-revision` needs `--mark-compacted`: without it, watchers of old revisions wait forever.',
-  );
 });
 
 test('refuses a WAL directory that contains the data directory', () => {
