@@ -1,7 +1,7 @@
 import minorOf from 'semver/functions/minor.js';
 import { restoreTool } from '../../etcd/restore-tool.ts';
 import type { Announce, Engine, EtcdImage } from '../../docker/engine.ts';
-import { ensureEngine } from '../../docker/ensure-engine.ts';
+import { findEngine } from '../../docker/connect-engine.ts';
 import { DrillError, messageOf } from '../../lib/errors.ts';
 import { resolveEtcdImage } from '../../docker/images/resolve-etcd-image.ts';
 import { hasProgram, runProgram } from '../../docker/setup/run-program.ts';
@@ -82,12 +82,18 @@ async function inImage(
   bump: number | undefined,
   announce: Announce,
 ): Promise<Tool> {
-  const engine = await ensureEngine({ env: process.env, announce });
+  // This is the host of a real cluster, where installing Docker may replace the container runtime or change the firewall.
+  const found = await findEngine({ env: process.env });
+  if (found.state === 'none')
+    throw new DrillError(
+      `${found.slow ?? 'No Docker Engine is running on this machine, and a restore neither installs nor starts one.'} Name the \`etcdutl\` of your etcd (before 3.5, its \`etcdctl\`) with \`--etcdutl FILE\`: it is in the same release archive and image as etcd.`,
+    );
+  const { engine } = found;
   if (engine.location.kind !== 'local')
     throw new DrillError(
       `The Docker Engine (${engine.source}) cannot reach the files that drill sees here: name an \`etcdutl\` of this host with \`--etcdutl\`.`,
     );
-  const image = await resolveEtcdImage({ engine, announce, request, preferred });
+  const image = await resolveEtcdImage({ engine, announce, request, preferred, mayInstall: false });
   const { version } = image;
   return { kind: 'image', engine, image, version, ...restoreTool(version, { bump }) };
 }

@@ -463,7 +463,7 @@ test('only a backup of Kubernetes, without members, has these steps', async () =
   // That would need Docker, even if PATH has the tool.
   expect(blocksOf(lines ?? [])[1]).not.toContain(' --etcd ');
   expect(lines).toContainEqual(
-    expect.stringMatching(/^Step 2 needs Docker, or `etcdctl` 3\.4 in PATH/),
+    expect.stringMatching(/^Step 2 needs a running Docker, or `etcdctl` 3\.4 in PATH/),
   );
   expect(await kubernetesProcedure({ ...flags, file, yes: true })).toBeUndefined();
   await expect(

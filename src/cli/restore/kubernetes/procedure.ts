@@ -134,7 +134,7 @@ export function procedureLines(procedure: Procedure, flags: RestoreFlags): strin
     'them join again afterwards: otherwise they go on with the old data.',
     ...(distribution === 'kubeadm' && toolVersion === undefined
       ? [
-          `Step 2 needs Docker, or ${toolOf(backup.summary.clusterVersion)} in PATH. \`--etcdutl PROGRAM\` checks it before anything stops.`,
+          `Step 2 needs a running Docker, or ${toolOf(backup.summary.clusterVersion)} in PATH. \`--etcdutl PROGRAM\` checks it before anything stops.`,
         ]
       : []),
     ...(flags.on === undefined
