@@ -93,7 +93,7 @@ function paste(block: string, root: string, programs: Readonly<Record<string, st
     // The real one finds nothing for longer patterns.
     pgrep: '[ ${#2} -le 15 ] || echo "pattern too long" >&2; exit 1',
     pkill: note,
-    systemctl: `[ "$1" = cat ] || ${note}`,
+    systemctl: `if [ "$1" = cat ]; then echo ExecStart=k3s server; else ${note}; fi`,
     drill: note,
     k3s: `${note}; cat >/dev/null`,
     kubectl: 'echo node/worker-1; echo node/worker-2',
@@ -251,7 +251,7 @@ test('the commands for k3s run as printed, and a server that joins no other keep
     calls: [
       'ssh cp-1',
       'ssh cp-1',
-      `k3s server --cluster-reset --etcd-s3=false --cluster-reset-restore-path=${data}/drill-1a2b.db --data-dir=${data}`,
+      `k3s server --server= --cluster-reset --etcd-s3=false --cluster-reset-restore-path=${data}/drill-1a2b.db`,
       'systemctl start k3s',
     ],
   });
@@ -284,8 +284,55 @@ test('the commands for k3s run as printed, and a server that joins no other keep
   expect(agents).toContain(',!node-role.kubernetes.io/etcd');
 });
 
-test('RKE2 is also looked for in /opt', () => {
-  expect(blocksOf(procedure('rke2'))[1]).toMatch(/^PATH=.*:\/opt\/rke2\/bin$/m);
+test('k3s restores with the flags and variables of its unit, which the steps do not show', async () => {
+  using temporary = temporaryFolder();
+  const root = temporary.path;
+  written(root, `K3S_TOKEN='top secret'\nMORE="--disable traefik"\nIP=192.0.2.7\n`, 'k3s.env');
+  // As the installer writes it, and then edited by hand.
+  const unit = String.raw`# /etc/systemd/system/k3s.service
+[Service]
+Environment="K3S_NODE_NAME=cp 1" GOGC=50
+EnvironmentFile=-/nowhere/%N
+EnvironmentFile=-${root}/%N.env
+ExecStart=k3s server --replaced
+ExecStart=
+ExecStart=${root}/bin/k3s \
+    server \
+	'--node-ip' \
+# '--commented' \
+	${'${IP}'} '--secrets-encryption' $MORE --data-dir "${root}" \
+	--kubelet-arg=eviction-hard=memory.available<500Mi '--agent-token=pa$s w${'`'}d' \
+`;
+  const path = written(root, unit, 'unit');
+  const { servers } = await asked(root, 'k3s');
+  const [, restore = ''] = blocksOf(procedure('k3s', { servers: [...servers], path }));
+  expect(restore).not.toMatch(/top secret|agent-token/);
+  const programs = {
+    systemctl: `[ "$1" != cat ] || cat ${path}`,
+    k3s: `printf '%s\\n' "$K3S_TOKEN" "$K3S_NODE_NAME" "$@" >${root}/log`,
+  };
+  expect(paste(restore, root, programs)).toEqual({
+    status: 0,
+    stderr: '',
+    calls: [
+      'top secret',
+      'cp 1',
+      ...'server --node-ip 192.0.2.7 --secrets-encryption --disable traefik --data-dir'.split(' '),
+      root,
+      '--kubelet-arg=eviction-hard=memory.available<500Mi',
+      '--agent-token=pa$s w`d',
+      ...'--server= --cluster-reset --etcd-s3=false'.split(' '),
+      `--cluster-reset-restore-path=${root}/drill-1a2b.db`,
+    ],
+  });
+
+  written(root, `ExecStart=/bin/sh -c 'exec k3s server'`, 'unit');
+  expect(paste(restore, root, programs)).toEqual({
+    status: 1,
+    stderr:
+      'The unit does not start k3s itself: restore as the k3s manual says, with the usual flags of this server\n',
+    calls: ['ssh cp-1', 'ssh cp-1'],
+  });
 });
 
 test('a server of RKE2 without pgrep does not count as stopped', () => {
@@ -416,7 +463,7 @@ test('the commands for k3s use the configuration file that its unit names', asyn
   );
   const systemctl = `[ "$1" != cat ] || cat ${path}`;
   expect(paste(rejoin, root, { systemctl })).toMatchObject({ status: 0, stderr: '' });
-  expect(paste(restore, root, { systemctl }).calls.at(-1)).toContain(` --config=${config}`);
+  expect(paste(restore, root, { systemctl }).calls.at(-1)).toContain(` --config ${config} `);
 });
 
 test('reads the name of a server of k3s, and whether it joins another', async () => {

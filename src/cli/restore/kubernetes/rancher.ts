@@ -25,6 +25,25 @@ const checkUsualFolder = (program: Rancher, { isRead }: Server): string[] =>
       ];
 
 /**
+ * Runs the command of the unit, with its variables and more flags. With another node address, a reset never ends.
+ * The host reads them itself, because they may contain the token. `xargs` splits words as systemd does.
+ */
+function asItsUnit(program: Rancher, flags: string): string[] {
+  const { server } = services[program];
+  return [
+    String.raw`unit=$({ systemctl cat ${server}; echo; } | grep -v '^ *[#;]' | sed -E ':a; /\\$/ { N; s/\\\n/ /; ba }; s/%N/${server}/')`,
+    String.raw`values() { printf '%s\n' "$unit" | sed -n "s/^ *$1=-*//p"; }`,
+    String.raw`eval "export PATH=\"\$PATH:/usr/local/bin\" $(values Environment | tr '\n' ' ')"`,
+    'set -a; for file in $(values EnvironmentFile); do [ ! -f "$file" ] || . "$file"; done',
+    // systemd expands only `${NAME}`, and `$NAME` as a word.
+    String.raw`eval "start=\"$(values ExecStart | sed -E '$!d; s/["\\\x60]/\\&/g; s/(\S)[$]([^{])/\1\\$\2/g')\""`,
+    String.raw`echo "$start" | grep -qE '^(\S*/)?${program}\s' ||`,
+    `  { echo 'The unit does not start ${program} itself: restore as the ${program} manual says, with the usual flags of this server' >&2; exit 1; }`,
+    `printf %s "$start" | xargs sh -c ${quoted(`exec "$@" ${flags}`)} sh`,
+  ];
+}
+
+/**
  * How to restore a cluster of k3s or RKE2, which do it themselves: one server restores the backup and forgets the
  * others, and these join it again.
  */
@@ -37,7 +56,6 @@ export function rancherSteps(
   const { server, agent } = services[program];
   const ssh = quoted(first.host);
   const copy = `${first.folder}/drill-${id}.db`;
-  const config = first.config === undefined ? '' : ` --config=${quoted(first.config)}`;
   const file = first.config ?? 'config.yaml';
   return [
     {
@@ -61,21 +79,22 @@ export function rancherSteps(
     {
       title: `Restore the backup on ${first.host}:`,
       notes: [
-        `${program} refuses this on a server that joins another one (\`server:\` in its ${file}).`,
-        'If all servers do, comment that line out here until the restore is done.',
+        `If ${program} refuses because this server joins another, comment \`server:\` out in its ${file} for this step.`,
         // A new installation generates another token, which cannot decrypt the backup.
         'If this host was replaced, first write the token of the old cluster (not the path of its file)',
-        `into ${file}: \`token: …\`.`,
+        `into ${file} (\`token: …\`), and into the unit if that has one.`,
       ],
       lines: [
         `ssh ${ssh} sudo install -D -m 600 /dev/stdin ${quoted(quoted(copy))} <${quoted(backup)} &&`,
         ...asRoot(ssh, [
-          // RKE2 installs itself there if /usr/local is mounted or read-only.
-          `PATH=$PATH:/usr/local/bin${program === 'rke2' ? ':/opt/rke2/bin' : ''}`,
-          `copy=${quoted(copy)}`,
+          `export copy=${quoted(copy)}`,
           `trap 'rm "$copy"' EXIT`,
           ...checkUsualFolder(program, first),
-          `${program} server --cluster-reset --etcd-s3=false --cluster-reset-restore-path="$copy" --data-dir=${quoted(first.folder)}${config} </dev/null`,
+          ...asItsUnit(
+            program,
+            // An empty `--server` overrides that of the unit, with which a reset is refused.
+            '--server= --cluster-reset --etcd-s3=false --cluster-reset-restore-path="$copy"',
+          ),
           `systemctl start ${server}`,
         ]),
       ],
