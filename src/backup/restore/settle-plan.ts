@@ -62,7 +62,13 @@ export async function settlePlan(request: RestoreRequest): Promise<SettledRestor
     refuseLeftOut(former, members, manifest?.etcdVersion ?? summary.clusterVersion);
   }
   const token = request.token ?? `drill-${randomUUID()}`;
-  const probed = await probeAll(placesOf(request, former), restoredIds(members, token));
+  const ids = restoredIds(members, token);
+  // Ids follow from the peer addresses and the token.
+  if (ids.some(({ id }) => summary.members.some((old) => old.id === id)))
+    throw new DrillError(
+      `The backed-up cluster has the token ${token}, so a member with old data could join the restored one. Make a new plan without \`--token\`.`,
+    );
+  const probed = await probeAll(placesOf(request, former), ids);
   refuseRunning(probed, { ...request, kubernetes: summary.kubernetes });
   if (!request.newAddresses) refuseSecond(former, probed);
   if (request.yes && !request.oldClusterStopped) refuseSilent(probed);

@@ -4,7 +4,7 @@ import { localMembers, type PlannedMember } from '../../backup/restore/planned-m
 import { withoutLearners } from '../../backup/restore/refuse-unfit.ts';
 import type { RestorePlan } from '../../backup/restore/restore-files.ts';
 import { restoredRevision } from '../../backup/restore/restored-revision.ts';
-import { type Probed, restoredIds } from '../../backup/restore/running-members.ts';
+import type { Probed } from '../../backup/restore/running-members.ts';
 import type { SettledRestore } from '../../backup/restore/settle-plan.ts';
 import type { VerifiedBackup } from '../../backup/take/verify-backup.ts';
 import { defaultQuotaBytes } from '../../etcd/quota.ts';
@@ -27,7 +27,6 @@ export const planLines = (
   `  tool: ${toolText(plan.tool)}`,
   ...olderToolLines(plan.tool, summary.clusterVersion || (manifest?.etcdVersion ?? '')),
   `  cluster token: ${plan.token}`,
-  ...oldTokenLines(plan, summary),
   '  members:',
   ...plan.members.map(
     (member) =>
@@ -92,14 +91,6 @@ function placeOf({ dataDir, walDir }: PlannedMember): string {
   if (walDir === undefined) return `${dataDir}`;
   return `${dataDir}, with its log in ${walDir} (start it with \`--wal-dir=${walDir}\`)`;
 }
-
-/** Ids follow from the peer addresses and the token. */
-const oldTokenLines = (plan: RestorePlan, { members }: SettledRestore['summary']): string[] =>
-  restoredIds(plan.members, plan.token).some(({ id }) => members.some((old) => old.id === id))
-    ? [
-        '  WARNING: the old cluster had this token: a member with old data could join. Make a new plan without `--token`',
-      ]
-    : [];
 
 /** etcd starts without an error, but ignores what was restored. */
 const logLines = (plan: RestorePlan): string[] =>

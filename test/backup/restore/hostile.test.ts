@@ -279,6 +279,13 @@ describe('rejects a plan with', () => {
     );
   });
 
+  test('the token of the old cluster', async () => {
+    const same = readMembers([`default=http://localhost:2380=${join(host, 'new')}`]);
+    expect(await refusal(plan({ members: same, token: 'etcd-cluster' }))).toBe(
+      'The backed-up cluster has the token etcd-cluster, so a member with old data could join the restored one. Make a new plan without `--token`.',
+    );
+  });
+
   test('a data directory that is not empty', async () => {
     const dataDir = join(host, 'old');
     const planned = readMembers([`m1=http://127.0.0.1:1=${dataDir}`]);

@@ -216,23 +216,6 @@ test('requires `--token` if several hosts would each create one', () => {
   );
 });
 
-test('the plan warns of the token of the old cluster', () => {
-  // etcd 3.5.35 gives this id to the member at this address with the token `my-cluster`.
-  const peerUrls = ['http://127.0.0.1:24211'];
-  const old = { id: '5dca45a676b48069', name: 'm1', peerUrls, clientUrls: [], isLearner: false };
-  const linesWith = (token: string): string =>
-    planLines(
-      {
-        plan: { ...plan, token, members: [old] },
-        summary: { ...summary, members: [old] },
-        probed: [],
-      },
-      flags,
-    ).join('\n');
-  expect(linesWith('my-cluster')).toContain('WARNING: the old cluster had this token');
-  expect(linesWith('drill-token')).not.toContain('had this token');
-});
-
 test('the plan says that keys with a lease may stay for a whole TTL', () => {
   const lines = planLines({ plan, summary: { ...summary, leasedKeys: 2 }, probed: [] }, flags);
   expect(lines).toContainEqual(expect.stringContaining('2 keys, deleted up to one TTL after'));
