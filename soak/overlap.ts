@@ -2,7 +2,7 @@
  * Two random faults or steps at once, on a healthy etcd. A run that fails shows a false alarm of a check, or a bug of etcd.
  * Some combinations cannot be judged, and are inconclusive.
  */
-import type { GivenFault } from '../src/cluster/fault.ts';
+import type { Fault } from '../src/cluster/fault.ts';
 import type { Member } from '../src/cluster/member.ts';
 import * as drill from '../src/index.ts';
 
@@ -10,7 +10,7 @@ import * as drill from '../src/index.ts';
 type Action = (stage: drill.Stage, member: Member) => Promise<() => Promise<void>>;
 
 const fault =
-  (make: (member: Member, others: Member[]) => GivenFault): Action =>
+  (make: (member: Member, others: Member[]) => Fault): Action =>
   async ({ cluster }, member) => {
     const made = make(member, cluster.except(member));
     const active = await cluster.inject(made, { untilEnd: true });

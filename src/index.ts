@@ -11,6 +11,7 @@ export { type Hold, holdFaults, recover } from './steps/hold-faults.ts';
 export { injectAll } from './steps/inject-all.ts';
 export { measureRoundTrips } from './steps/measure-round-trips.ts';
 export { rebuildMember } from './steps/rebuild-member.ts';
+export { restoreBackup } from './steps/restore-backup.ts';
 export { restoreAlone } from './steps/restore-alone.ts';
 export { type Restore, restoreMembers } from './backup/restore/restore-members.ts';
 export { backUpThenWrite, saveBackup } from './steps/save-backup.ts';
@@ -61,10 +62,18 @@ export { resolveTargets } from './cluster/targets.ts';
 export type { ClusterSpecInput } from './cluster/spec.ts';
 export { type DrillConfig, defineConfig } from './run/config.ts';
 export { DrillError } from './lib/errors.ts';
-export type { FaultTarget, Undo } from './cluster/fault.ts';
+export type {
+  Damage,
+  Fault,
+  FaultTarget,
+  HealableFault,
+  PreparedDamage,
+  PreparedFault,
+  Undo,
+} from './cluster/fault.ts';
 export { byHand } from './faults/define-fault.ts';
 export { FaultNotVerified } from './cluster/fault.ts';
-export { flipBit } from './faults/disk/bit-flip.ts';
+export { bitFlip, flipBit } from './faults/disk/bit-flip.ts';
 export { dataLoss } from './faults/disk/data-loss.ts';
 export { diskErrors } from './faults/disk/disk-errors.ts';
 export { diskFull } from './faults/disk/disk-full.ts';
@@ -82,7 +91,7 @@ export { delay } from './faults/network/delay.ts';
 export { duplicate } from './faults/network/duplicate.ts';
 export { loss } from './faults/network/loss.ts';
 export { reorder } from './faults/network/reorder.ts';
-export { type RoundTrips, roundTripsBetween } from './faults/network/zones.ts';
+export { type RoundTrips, roundTripsBetween, zones } from './faults/network/zones.ts';
 export {
   type CutShape,
   type Direction,
@@ -90,7 +99,7 @@ export {
   majoritiesRing,
   twoSides,
 } from './faults/network/cut-shapes.ts';
-export { repeatedly } from './faults/network/flapping.ts';
+export { flapping, repeatedly } from './faults/network/flapping.ts';
 export { partition, partitionAlong } from './faults/network/partition.ts';
 export { reset } from './faults/network/reset.ts';
 export { crashLoop } from './faults/process/crash-loop.ts';
@@ -114,41 +123,3 @@ export { nameList } from './lib/listed.ts';
 export type { Phase } from './lib/phase.ts';
 export type { Stage, StageWatch, StepName } from './run/stage.ts';
 export type { Verdict } from './record/verdict.ts';
-export type {
-  Damage,
-  Fault,
-  HealableFault,
-  PreparedDamage,
-  PreparedFault,
-} from './released/exports.ts';
-export {
-  FaultUnproved,
-  bitFlip,
-  fallBehind,
-  flapping,
-  handOver,
-  restoreBackup,
-  takeUpOldWatch,
-  zones,
-} from './released/exports.ts';
-export type {
-  ClockSkewOptions,
-  CpuBurnOptions,
-  CpuQuotaOptions,
-  CutOptions,
-  DelayOptions,
-  DiskFullOptions,
-  DiskLatencyOptions,
-  DiskNoisyOptions,
-  DiskThrottleOptions,
-  FileDescriptorsOptions,
-  FlappingOptions,
-  FlipPlace,
-  KillOptions,
-  LossOptions,
-  PartitionOptions,
-  PauseOptions,
-  ReorderOptions,
-  ResetOptions,
-  TruncateOptions,
-} from './released/options.ts';

@@ -18,21 +18,16 @@ function imports(path: string): string[] {
 
 /** A folder may import only the folders to its right. */
 const order =
-  'cli gameday training scenarios released chaos steps backup run alerts faults cluster docker load assertions checker etcd report facts record lib'.split(
+  'cli gameday training scenarios chaos steps backup run alerts faults cluster docker load assertions checker etcd report facts record lib'.split(
     ' ',
   );
 
 const folderOf = (path: string): string => path.split('/')[1] ?? '';
 
-/** Old names are data that every folder may look up; such a file imports nothing. */
-const isOldNames = (path: string): boolean =>
-  folderOf(path) === 'released' && imports(path).length === 0;
-
 /** Imports that go against the order, or import the public index. */
 const upward = (path: string, targets: readonly string[]): string[] =>
   targets
     .filter((target) => target.startsWith('src/') && !target.endsWith('package.json'))
-    .filter((target) => !isOldNames(target))
     .filter((target) => order.indexOf(folderOf(target)) < order.indexOf(folderOf(path)))
     .map((target) => `${path} imports ${target}`);
 

@@ -1,5 +1,5 @@
 import type { ActiveFault } from '../cluster/inject-fault.ts';
-import type { GivenFault } from '../cluster/fault.ts';
+import type { Fault } from '../cluster/fault.ts';
 import type { Member } from '../cluster/member.ts';
 import { faultNamed } from '../faults/registry.ts';
 import { DrillError, exitCode, messageOf } from '../lib/errors.ts';
@@ -96,7 +96,7 @@ const act = (stage: Stage, action: Action, member: Member, onEffect: OnEffect): 
 const settingsOf = ({ with: settings = {} }: Action): string[] =>
   Object.entries(settings).map(([name, value]) => `${name}=${value}`);
 
-function faultOn({ cluster }: Stage, action: Action, member: Member): GivenFault {
+function faultOn({ cluster }: Stage, action: Action, member: Member): Fault {
   const kind = faultNamed(action.do);
   const others = cluster.except(member);
   // A link to a member without a process cannot be verified.
@@ -108,7 +108,7 @@ function faultOn({ cluster }: Stage, action: Action, member: Member): GivenFault
 
 async function hold(
   { cluster, load, step, observe }: Stage,
-  fault: GivenFault,
+  fault: Fault,
   { action, onEffect }: { readonly action: Action; readonly onEffect: OnEffect },
 ): Promise<void> {
   await step({ id: 'action', title: fault.title }, async () => {

@@ -1,7 +1,6 @@
 import { DrillError, exitCode, messageOf } from '../lib/errors.ts';
 import { nearest } from '../lib/parameters.ts';
 import { drillVersion } from '../lib/version.ts';
-import { currentCommand } from '../released/names.ts';
 import type { Command } from './command.ts';
 import { commands } from './commands.ts';
 import { commandHelp, commandList, overview } from './help.ts';
@@ -33,9 +32,8 @@ async function perform(words: readonly string[]): Promise<number> {
 
 /** The command that the first words name, and the words that follow. */
 export async function findCommand(
-  given: readonly string[],
+  words: readonly string[],
 ): Promise<{ name: string; command: Command; rest: readonly string[] } | undefined> {
-  const words = currentCommand(given);
   const name = [words.slice(0, 2).join(' '), words[0] ?? ''].find((each) =>
     Object.hasOwn(commands, each),
   );

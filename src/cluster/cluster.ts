@@ -2,7 +2,7 @@ import { extraElectionMs, type Timeouts } from '../etcd/timeouts.ts';
 import { DrillError, exitCode } from '../lib/errors.ts';
 import { type Duration, durationMs } from '../lib/duration.ts';
 import type { CertificateAuthority } from './certificate-authority.ts';
-import type { GivenFault } from './fault.ts';
+import type { Fault } from './fault.ts';
 import { convergence } from './convergence.ts';
 import { type ActiveFault, type FaultContext, injectFault } from './inject-fault.ts';
 import type { PrepareRevival } from './revive.ts';
@@ -21,7 +21,7 @@ export interface Cluster extends Membership {
   /** Others use it, too: drill touches only its own keys, and neither compacts nor hashes. */
   readonly isShared: boolean;
   /** Only if others use it: whether every member has what this fault needs. */
-  readonly supports?: (fault: Pick<GivenFault, 'name' | 'external'>) => boolean;
+  readonly supports?: (fault: Pick<Fault, 'name' | 'external'>) => boolean;
   /** How much longer an election may take than with etcd's default timeouts. */
   readonly extraElectionMs?: number;
   /** Only if its disks are `cloneable`. */
@@ -36,7 +36,7 @@ export interface Cluster extends Membership {
    * Injects a fault and verifies it. Disposing the result heals the fault, which a drill must do unless it
    * leaves the fault active `untilEnd`.
    */
-  inject(fault: GivenFault, options?: { readonly untilEnd?: boolean }): Promise<ActiveFault>;
+  inject(fault: Fault, options?: { readonly untilEnd?: boolean }): Promise<ActiveFault>;
   /** Waits for a leader other than `other`; fails the drill if there is none in time. */
   elects(options: { within: string | number; other?: Member }): Promise<Member>;
   /** Waits until all members report the same leader and have caught up; fails the drill if they do not in time. */

@@ -1,5 +1,4 @@
 import type { Cut, Delay } from '../record/journal/events.ts';
-import type { OldPhases } from '../released/phases.ts';
 import type { Need } from './attached/limits.ts';
 import type { Session } from './session.ts';
 
@@ -44,7 +43,7 @@ interface FaultData extends FaultReach {
   /** For people, starting with a verb: `Stop m1`. */
   readonly title: string;
   /** What it does to the cluster, in past tense, for headlines: `m1 was paused`. */
-  readonly effect: string;
+  readonly effect?: string;
   /** What it needs on a cluster that drill did not start; absent if it does not work there. */
   readonly external?: readonly Need[] | undefined;
   /** It is over as soon as it is injected. */
@@ -63,16 +62,6 @@ interface FaultData extends FaultReach {
   /** It takes that away for certain, in each of its cycles. */
   readonly flaps?: true;
 }
-
-/** A fault as drill files may define it: also without `effect`, or with phases of earlier versions. */
-export type GivenFault<F extends Fault = Fault> = F extends Fault
-  ? Omit<F, 'effect' | 'prepare'> & {
-      readonly effect?: string;
-      prepare(id: string): Promise<PhasesOf<F> | OldPhases<PhasesOf<F>>>;
-    }
-  : never;
-
-type PhasesOf<F extends Fault> = Awaited<ReturnType<F['prepare']>>;
 
 /** The phases of a fault that cannot be reverted, in the order in which they run. */
 export interface PreparedDamage {

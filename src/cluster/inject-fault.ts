@@ -2,12 +2,11 @@ import { DrillError, exitCode, messageOf } from '../lib/errors.ts';
 import { allSettled } from '../lib/all-settled.ts';
 import type { UndoStack } from '../lib/undo-stack.ts';
 import type { Cut, JournalEvent } from '../record/journal/events.ts';
-import { currentPhases } from '../released/phases.ts';
 import {
   type Damage,
   FaultNotVerified,
   type FaultReach,
-  type GivenFault,
+  type Fault,
   type HealableFault,
   type PreparedDamage,
   type PreparedFault,
@@ -50,7 +49,7 @@ export const checkEveryMs = 1000;
  * Runs a fault through its life cycle: prepare, register the undo, inject, verify, check once a second that
  * it is still active, heal, verify that it is gone. Each phase is recorded in the journal.
  */
-export async function injectFault(fault: GivenFault, context: FaultContext): Promise<ActiveFault> {
+export async function injectFault(fault: Fault, context: FaultContext): Promise<ActiveFault> {
   // Otherwise it would only seem to have no effect.
   if (fault.targets.length === 0 && fault.needsTarget)
     throw new DrillError(
@@ -66,11 +65,11 @@ export async function injectFault(fault: GivenFault, context: FaultContext): Pro
 
 async function injectHealable(
   id: string,
-  fault: GivenFault<HealableFault>,
+  fault: HealableFault,
   context: FaultContext,
 ): Promise<ActiveFault> {
   const { owner, heldAtMostMs } = context;
-  const prepared = currentPhases<PreparedFault>(await fault.prepare(id));
+  const prepared = await fault.prepare(id);
   writeInjecting(id, fault, context);
 
   const undos = undosOf(prepared);
@@ -119,10 +118,10 @@ async function holdUndos(
 
 async function injectDamage(
   id: string,
-  damage: GivenFault<Damage>,
+  damage: Damage,
   context: FaultContext,
 ): Promise<ActiveFault> {
-  const prepared = currentPhases<PreparedDamage>(await damage.prepare(id));
+  const prepared = await damage.prepare(id);
   writeInjecting(id, damage, context);
   await injectAndVerify(id, prepared, context);
   let left = false;
@@ -133,7 +132,7 @@ async function injectDamage(
   return { id, heal: leave, [Symbol.asyncDispose]: leave };
 }
 
-function writeInjecting(id: string, fault: GivenFault, context: FaultContext): void {
+function writeInjecting(id: string, fault: Fault, context: FaultContext): void {
   const { name, title, effect, momentary, loadsHost, targets, undo, parameters } = fault;
   context.write({
     type: 'fault.injecting',
@@ -184,7 +183,7 @@ async function injectAndVerify(
 
 async function revertFault(
   id: string,
-  fault: GivenFault<HealableFault>,
+  fault: HealableFault,
   prepared: PreparedFault,
   held: Promise<readonly Session[]>,
   { nowMs, write, owner }: FaultContext,

@@ -1,11 +1,11 @@
 import { allSettled } from '../lib/all-settled.ts';
-import type { GivenFault, PreparedFault } from './fault.ts';
+import type { Fault, PreparedFault } from './fault.ts';
 import { reverting } from './leases/injection-lock.ts';
 import { unregisterUndo } from './leases/lease.ts';
 import type { Session } from './session.ts';
 
 /** Whether nothing is left to repair, because the scenario has removed the broken members. */
-export const isMoot = ({ undo, targets }: GivenFault): boolean =>
+export const isMoot = ({ undo, targets }: Fault): boolean =>
   undo === 'repaired' && targets.every(({ state }) => state === 'removed');
 
 /** One undo script per container. If several targets share one, a failure does not stop the others. */

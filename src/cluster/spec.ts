@@ -1,7 +1,6 @@
 import { z } from 'zod';
 import { DrillError } from '../lib/errors.ts';
 import { describeIssue } from '../lib/schema-issue.ts';
-import { onceFreeFlags } from '../released/names.ts';
 import { tlsFlags } from './tls-flags.ts';
 
 const bytes = z.number().int().positive();
@@ -124,7 +123,7 @@ const ownedFlags = [
   'heartbeat-interval',
   'election-timeout',
   'logger',
-  ...Object.keys(fieldFlags(clusterSpec.parse({}))).filter((name) => !onceFreeFlags.includes(name)),
+  ...Object.keys(fieldFlags(clusterSpec.parse({}))),
 ];
 
 /** Fills in defaults and throws if the settings are invalid. */

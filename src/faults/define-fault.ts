@@ -17,7 +17,6 @@ import {
   type ParameterValues,
   readOptions,
 } from '../lib/parameters.ts';
-import type { OldOptions } from '../released/names.ts';
 
 export type FaultFamily = 'network' | 'disk' | 'process' | 'resources' | 'time';
 
@@ -77,20 +76,15 @@ export interface FaultKind<P extends ParameterTable = ParameterTable> extends Fa
   build(on: FaultPlace, parameters: ParameterValues<P>): Fault;
 }
 
-type OldOptionsOf<N extends string> = N extends keyof OldOptions ? OldOptions[N] : unknown;
-
 /** Defines a fault. Drills call the result; `kind` describes it to the command line and the docs. */
 export function defineFault<
-  const N extends string,
   const P extends ParameterTable,
   const U extends Undo,
   const O extends keyof Places,
 >({
   create,
   ...description
-}: FaultDefinition<P, U, O> & { readonly name: N }): ((
-  ...on: [...Places[O], options?: OptionsOf<P> & OldOptionsOf<N>]
-) => FaultWith<U>) & {
+}: FaultDefinition<P, U, O>): ((...on: [...Places[O], options?: OptionsOf<P>]) => FaultWith<U>) & {
   readonly kind: Omit<FaultKind, 'family'>;
 } {
   const { name, undo, external, on, parameters } = description;

@@ -1,5 +1,4 @@
 import { distance } from 'fastest-levenshtein';
-import { currentOptions, currentParameter, isOldNumber } from '../released/names.ts';
 import { type Duration, durationMs, formatDuration } from './duration.ts';
 import { DrillError } from './errors.ts';
 
@@ -100,8 +99,7 @@ export function readParameters(
   const given = new Map<string, string>();
   for (const setting of settings) {
     const equals = setting.indexOf('=');
-    const word = equals < 0 ? setting : setting.slice(0, equals);
-    const name = Object.hasOwn(table, word) ? word : currentParameter(drill, word);
+    const name = equals < 0 ? setting : setting.slice(0, equals);
     if (!Object.hasOwn(table, name)) throw unknownParameter(drill, table, name);
     if (equals < 0)
       throw new DrillError(`\`--set ${setting}\` has no value. Use \`--set ${name}=…\`.`);
@@ -122,13 +120,11 @@ export function readOptions<T extends ParameterTable>(
   table: T,
   given: OptionsOf<T> = {},
 ): ParameterValues<T> {
-  const options = currentOptions(of, given);
+  const options = given as Readonly<Record<string, string | number | boolean | undefined>>;
   const unknown = Object.keys(options).find((name) => !Object.hasOwn(table, name));
   if (unknown !== undefined) throw unknownParameter(of, table, unknown);
   const values = Object.entries(table).map(([name, parameter]) => {
     const value: string | number | boolean = options[name] ?? parameter.default;
-    const isNumber = parameter.kind === 'integer' && typeof value === 'number';
-    if (isNumber && isOldNumber(of, name, value, parameter)) return [name, value];
     const unit = parameter.kind === 'duration' && typeof value === 'number' ? 'ms' : '';
     const text = `${value}${unit}`;
     return [name, readValue(`${of} ${name}=${text}`, parameter, text)];

@@ -37,7 +37,6 @@ const fields = {
     (value) => (typeof value === 'function' && !isFault(value) ? [] : value),
     z.array(z.custom(isFault, 'expected a fault')).optional(),
   ),
-  shared: z.array(z.string()).optional(),
   harmless: z.literal(true).optional(),
   elects: z.literal(true).optional(),
   keepsData: z.literal(true).optional(),

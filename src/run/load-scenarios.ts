@@ -1,7 +1,6 @@
 import { existsSync, globSync, readdirSync, statSync } from 'node:fs';
 import { basename, extname, join, matchesGlob } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { faultKinds } from '../faults/registry.ts';
 import { DrillError, exitCode, messageOf } from '../lib/errors.ts';
 import { nearest } from '../lib/parameters.ts';
 import { checkDefinition } from './check-definition.ts';
@@ -92,7 +91,7 @@ async function load(source: string, path: string): Promise<Scenario> {
     const { default: loaded } = exported as { default?: Partial<Scenario> };
     if (loaded?.kind === 'drill-scenario') {
       checkDefinition(loaded as Scenario);
-      return withExternal(loaded as Scenario);
+      return loaded as Scenario;
     }
   } catch (error) {
     throw new DrillError(
@@ -104,14 +103,6 @@ async function load(source: string, path: string): Promise<Scenario> {
   throw new DrillError(
     `${source} is not a scenario. Its default export must be \`scenario({ … }, async (stage) => { … })\`.`,
   );
-}
-
-/** Release 0.2 names the faults of `external` in `shared`. */
-function withExternal(loaded: Scenario): Scenario {
-  const { shared } = loaded.definition;
-  if (shared === undefined) return loaded;
-  const external = faultKinds.flatMap((kind) => (shared.includes(kind.name) ? { kind } : []));
-  return { ...loaded, definition: { external, ...loaded.definition } };
 }
 
 /** Rejects if this process mostly waits meanwhile. A busy machine may need much longer to load a file. */

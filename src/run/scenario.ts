@@ -51,8 +51,6 @@ export interface Definition<P extends ParameterTable> {
    * needs no settings, flags or versions. A function may throw to refuse its parameters.
    */
   readonly external?: FromParameters<ExternalFaults, P>;
-  /** @deprecated Use `external`, with the faults instead of their names. */
-  readonly shared?: readonly string[];
   /** It leaves the cluster as it is, whatever its parameters: no backup and no confirmation are needed. */
   readonly harmless?: true;
   /** Its faults cost elections: a longer election timeout than etcd's default raises its limits by as much. */

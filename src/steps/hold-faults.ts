@@ -1,4 +1,4 @@
-import type { GivenFault } from '../cluster/fault.ts';
+import type { Fault } from '../cluster/fault.ts';
 import type { Duration } from '../lib/duration.ts';
 import type { Stage } from '../run/stage.ts';
 import { injectAll } from './inject-all.ts';
@@ -21,7 +21,7 @@ type HoldStage = Pick<Stage, 'cluster' | 'load' | 'step'>;
 /** Injects faults, holds them under load, reverts them, and waits until the cluster has recovered. */
 export async function holdFaults(
   stage: HoldStage,
-  faults: readonly GivenFault[],
+  faults: readonly Fault[],
   { hold, title, revert = true, first, recoverWithin }: Hold,
 ): Promise<void> {
   const { cluster, load, step } = stage;

@@ -30,7 +30,7 @@ export async function restoreBackup(
 }
 
 /** Restores a backup on all members and starts the next epoch with it, in phases of a recovery. */
-export async function restoreEpoch(
+async function restoreEpoch(
   { cluster, beginEpoch }: Pick<Stage, 'cluster' | 'beginEpoch'>,
   { path, manifest }: Backup,
   bump: number | undefined,

@@ -2,7 +2,6 @@ import { expect, test } from 'vitest';
 import { commandLine } from '../../src/cli/command-line.ts';
 import { type FlagTable, readFlags } from '../../src/cli/flags.ts';
 import { rehearseFlags } from '../../src/cli/settle-rehearsal.ts';
-import { currentCommand } from '../../src/released/names.ts';
 
 const table = {
   files: { kind: 'arguments', help: 'Files' },
@@ -135,14 +134,6 @@ test.each([
   ['--keep --no-keep', false],
 ])('`%s` means %s', (typed, keep) => {
   expect(read(typed).keep).toBe(keep);
-});
-
-test('`restore prove` of 0.1 also took `--mark-compacted`', () => {
-  expect(currentCommand(['restore', 'prove', 'a.db', '--mark-compacted'])).toEqual([
-    'restore',
-    'verify',
-    'a.db',
-  ]);
 });
 
 test('the command of a rehearsal keeps a quota that equals the usual one', () => {

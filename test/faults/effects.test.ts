@@ -22,7 +22,7 @@ function effectOf(name: string, set: readonly string[] = [], targets = 1): strin
     towards: members.slice(targets),
   };
   const values = readParameters(name, kind.parameters, set) as ParameterValues<ParameterTable>;
-  return kind.build(place, values).effect;
+  return kind.build(place, values).effect ?? '';
 }
 
 test('every fault describes its effect in the past tense', () => {

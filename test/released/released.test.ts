@@ -21,7 +21,7 @@ import type { Verdict } from '../../src/record/verdict.ts';
 import { loadConfig } from '../../src/run/config.ts';
 import { drillHere } from '../fixtures/drill.ts';
 
-/** What worked with a released version works with this one. Its folder contains what was made with it. */
+/** What users stored with any release opens, and programs for the newest release work. */
 const released = fileURLToPath(new URL('.', import.meta.url));
 const versions = globSync('*/', { cwd: released }).map((path) => basename(path));
 
@@ -37,7 +37,25 @@ beforeAll(() => {
 afterAll(() => rmSync(unpacked, { recursive: true }));
 
 test('there are fixtures of each released version', () => {
-  expect(versions.toSorted()).toEqual(['0.1', '0.2']);
+  expect(versions.toSorted()).toEqual(['0.1', '0.2', '0.3']);
+});
+
+describe('programs for the newest release', { timeout: 180_000 }, () => {
+  const newest = join(released, '0.3');
+
+  test('its command lines are accepted', async () => {
+    const refused: string[] = [];
+    for (const line of linesOf(readFileSync(join(newest, 'command-lines.txt'), 'utf8')))
+      await accept(line).catch((error: unknown) => refused.push(`${line}: ${String(error)}`));
+    expect(refused).toEqual([]);
+  });
+
+  test('its scenario and configuration are accepted', async () => {
+    const config = await loadConfig(newest);
+    expect(config).toMatchObject({ etcd: '3.5.16', members: 5, seed: 7 });
+    const flags = readFlags('run', runFlags, [join(newest, 'scenario.ts')]);
+    expect((await settleRun(flags, config)).cells).toHaveLength(1);
+  });
 });
 
 // The first one loads most of drill, which takes long on a busy machine.
@@ -47,18 +65,7 @@ describe.each(versions)('%s', { timeout: 180_000 }, (version) => {
   const saved = (pattern: string): string[] =>
     globSync(`${version}/${pattern}`, { cwd: unpacked }).map((path) => join(unpacked, path));
 
-  test('its command lines are accepted', async () => {
-    const refused: string[] = [];
-    for (const line of linesOf(readFileSync(join(released, version, 'command-lines.txt'), 'utf8')))
-      await accept(line).catch((error: unknown) => refused.push(`${line}: ${String(error)}`));
-    expect(refused).toEqual([]);
-  });
-
-  test('its scenario, configuration, plans and cluster files are accepted', async () => {
-    const config = await loadConfig(join(released, version));
-    expect(config).toMatchObject({ etcd: '3.5.16', members: 5, seed: 7 });
-    const flags = readFlags('run', runFlags, [join(released, version, 'scenario.ts')]);
-    expect((await settleRun(flags, config)).cells).toHaveLength(1);
+  test('its plans and cluster files are accepted', async () => {
     for (const plan of own('gamedays/*.yaml'))
       expect(await findMistakes(readPlan(plan).plan)).toEqual([]);
     for (const path of own('clusters/*.yaml'))

@@ -155,12 +155,3 @@ test('loads a file whose path looks like a glob, and names UTF-16 as a cause', a
     expect.stringContaining('is not UTF-8 text.'),
   ]);
 });
-
-test('takes `shared` of release 0.2 for `external`', async () => {
-  const path = join(folder, 'old.ts');
-  writeFileSync(path, good.replace('assertions', "shared: ['kill', 'disk-full'], assertions"));
-  const [loaded] = await loadScenarios([path]);
-  expect(loaded?.scenario.definition.external).toMatchObject(
-    ['disk-full', 'kill'].map((name) => ({ kind: { name } })),
-  );
-});

@@ -3,7 +3,7 @@ import { patientMs } from '../../etcd/admin.ts';
 import { DrillError, messageOf } from '../../lib/errors.ts';
 import { retryWithin } from '../../lib/wait.ts';
 import type { Cluster } from '../cluster.ts';
-import type { GivenFault } from '../fault.ts';
+import type { Fault } from '../fault.ts';
 import type { Member } from '../member.ts';
 import { limitsOf, type NamedFault } from './limits.ts';
 import type { QuorumGuard } from './quorum-guard.ts';
@@ -16,7 +16,7 @@ export function guarded(
   quorum: QuorumGuard,
   recoversWithinMs = 0,
 ): Cluster {
-  const injected = new Set<GivenFault>();
+  const injected = new Set<Fault>();
   let isFirst = true;
   return {
     ...cluster,
@@ -118,7 +118,7 @@ export function requirePossible(
 export async function requireHealthy(
   members: readonly Pick<Member, 'name' | 'health'>[],
   waitMs = 0,
-  [active]: Iterable<GivenFault> = [],
+  [active]: Iterable<Fault> = [],
 ): Promise<void> {
   await retryWithin(waitMs, async () => {
     for (const { name, health } of members) {

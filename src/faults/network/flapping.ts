@@ -1,16 +1,10 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import {
-  FaultNotVerified,
-  type GivenFault,
-  type HealableFault,
-  type PreparedFault,
-} from '../../cluster/fault.ts';
+import { FaultNotVerified, type HealableFault, type PreparedFault } from '../../cluster/fault.ts';
 import { checkEveryMs } from '../../cluster/inject-fault.ts';
 import { injecting } from '../../cluster/leases/injection-lock.ts';
 import { formatDuration, requireMs } from '../../lib/duration.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { choice, duration, integer } from '../../lib/parameters.ts';
-import { currentPhases } from '../../released/phases.ts';
 import { defineFault } from '../define-fault.ts';
 import { partition } from './partition.ts';
 import { reset } from './reset.ts';
@@ -49,7 +43,7 @@ interface DutyCycle {
 }
 
 /** Injects and heals any fault repeatedly, and verifies both in each cycle. Its undo is that of the fault. */
-export function repeatedly(fault: GivenFault<HealableFault>, duty: DutyCycle): HealableFault {
+export function repeatedly(fault: HealableFault, duty: DutyCycle): HealableFault {
   const { onMs, offMs, cycles } = duty;
   requireMs('repeatedly', { onMs, offMs });
   const times = cycles === undefined ? '' : `, ${cycles === 1 ? 'once' : `${cycles} times`}`;
@@ -72,7 +66,7 @@ export function repeatedly(fault: GivenFault<HealableFault>, duty: DutyCycle): H
       ...(cycles && { cycles }),
       ...fault.parameters,
     },
-    prepare: async (id) => prepare(id, currentPhases<PreparedFault>(await fault.prepare(id)), duty),
+    prepare: async (id) => prepare(id, await fault.prepare(id), duty),
   };
 }
 
