@@ -1,4 +1,3 @@
-import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { chooseImage } from '../backup/rehearse/choose-image.ts';
 import { findNextMinor } from '../backup/rehearse/next-minor.ts';
@@ -14,6 +13,7 @@ import { ensureToolbox } from '../docker/images/ensure-toolbox.ts';
 import { resolveEtcdImage } from '../docker/images/resolve-etcd-image.ts';
 import { machineOf } from '../docker/machine.ts';
 import { printSteps } from '../docker/setup/print-steps.ts';
+import { privateFolder } from '../lib/private-folder.ts';
 import { drillVersion } from '../lib/version.ts';
 import { createReporters, defaultReporters } from '../report/formats/create.ts';
 import { runDrill } from '../run/run-drill.ts';
@@ -88,9 +88,8 @@ async function run(flags: RehearseFlags): Promise<number> {
   const nextMinor = await findNextMinor({ engine, announce }, image.version);
   const plan = { ...settled, snapshot, manifest, nextMinor };
   const name = runName('rehearse');
-  const folder = join(output, name);
   // The report contains facts about the backup, so only its owner may read it.
-  mkdirSync(folder, { mode: 0o700 });
+  const folder = privateFolder(join(output, name));
   // A game day links to it.
   process.send?.(folder, undefined, undefined, () => undefined);
   const { exitCode } = await runDrill({

@@ -1,10 +1,10 @@
-import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { acknowledged } from '../backup/take/acknowledged.ts';
 import { MemberLags, takeBackup } from '../backup/take/take-backup.ts';
 import { writeStream } from '../backup/take/write-stream.ts';
 import type { Member } from '../cluster/member.ts';
 import { DrillError, exitCode } from '../lib/errors.ts';
+import { privateFolder } from '../lib/private-folder.ts';
 import { ownPrefix } from '../record/history/whole-range.ts';
 import type { Stage } from '../run/stage.ts';
 import { openSnapshot } from '../backup/snapshot/open-snapshot.ts';
@@ -30,8 +30,7 @@ export async function backUp(
   member: Member,
   { verify }: { readonly verify: boolean },
 ): Promise<BackedUp> {
-  const to = join(folder, 'backups');
-  await mkdir(to, { recursive: true });
+  const to = privateFolder(join(folder, 'backups'));
   const beganMs = nowMs();
   try {
     const unverified = join(to, `unverified-${member.name}-${Math.round(beganMs)}.db`);

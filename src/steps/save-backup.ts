@@ -1,8 +1,8 @@
-import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Backup } from '../backup/take/take-backup.ts';
 import { takeFromAny } from '../backup/take/take-from-any.ts';
 import type { Duration } from '../lib/duration.ts';
+import { privateFolder } from '../lib/private-folder.ts';
 import type { Stage } from '../run/stage.ts';
 
 /** Takes a verified backup under load, from the first running member with a good snapshot, into the run's folder. */
@@ -11,8 +11,7 @@ export async function saveBackup({
   folder,
   observe,
 }: Pick<Stage, 'cluster' | 'folder' | 'observe'>): Promise<Backup> {
-  const into = join(folder, 'backups');
-  await mkdir(into, { recursive: true });
+  const into = privateFolder(join(folder, 'backups'));
   const running = cluster.members.filter(({ state }) => state === 'running');
   const backup = await takeFromAny(
     running.map(({ client }) => client),

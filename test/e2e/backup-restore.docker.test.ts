@@ -1,5 +1,5 @@
 import { mkdtemp, rm } from 'node:fs/promises';
-import { readdirSync } from 'node:fs';
+import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -34,6 +34,8 @@ test('backs up a cluster, and restores the backup to a cluster with the same con
     expect(taken.stdout).toMatch(
       /^saved (\S+-r4\.db)\n {2}3 keys at revision 4 \(the cluster was at 4\), \d+ KiB, from m1 of cluster [0-9a-f]+, etcd 3\.7\.\d+$/,
     );
+    expect(statSync(to).mode & 0o777).toBe(0o700);
+    expect(readFileSync(join(to, '.gitignore'), 'utf8')).toBe('*\n');
     file = /^saved (\S+)/.exec(taken.stdout)?.[1] ?? '';
     const verified = await drill(['backup', 'verify', file]);
     expect(verified.exitCode, verified.stderr).toBe(0);

@@ -1,3 +1,5 @@
+import { statSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { acknowledged } from '../../../src/backup/take/acknowledged.ts';
 import { MemberLags, takeBackup } from '../../../src/backup/take/take-backup.ts';
@@ -79,7 +81,7 @@ test.concurrent('a drill waits longer for a member if elections take longer', as
 });
 
 test.for([true, false])(
-  'the journal has no data of others (shared cluster: %s)',
+  'the journal has no data of others, and the backup is private (shared cluster: %s)',
   async (isShared) => {
     using folder = temporaryFolder();
     await using open = new AsyncDisposableStack();
@@ -95,5 +97,6 @@ test.for([true, false])(
     };
     await backUp(stage as never, source as never, { verify: false });
     expect(keys.map((count) => count === 0)).toEqual([isShared]);
+    expect(statSync(join(folder.path, 'backups')).mode & 0o777).toBe(0o700);
   },
 );
