@@ -88,7 +88,7 @@ async function lockFolder(
   const lock = cleanup.use(tryLock(join(subfolder, lockFile)));
   if (lock === undefined)
     throw new DrillError(
-      `Another \`drill restore\` is writing to the ${what} ${path} of ${owner}. Wait until it has ended, or stop it and run the command again.`,
+      `Another restore is writing to the ${what} ${path} of ${owner}. Wait until it has ended, or stop it and run the command again.`,
     );
   cleanup.defer(() => removePatiently(subfolder));
   for (const entry of await readdir(subfolder))

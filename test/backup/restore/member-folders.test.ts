@@ -47,7 +47,7 @@ test('refuses a second restore into a folder, and lets the first one finish', as
   await restore(dataDir, 'first', () =>
     expect(restore(dataDir, 'second')).rejects.toMatchObject({
       code: 3,
-      message: `Another \`drill restore\` is writing to the data directory ${dataDir} of m1. Wait until it has ended, or stop it and run the command again.`,
+      message: `Another restore is writing to the data directory ${dataDir} of m1. Wait until it has ended, or stop it and run the command again.`,
     }),
   );
   await expect(restore(dataDir, 'third')).rejects.toThrow('is not empty');
