@@ -6,19 +6,12 @@ import { binariesIn } from '../docker/images/from-directory.ts';
 import { durationMs } from '../lib/duration.ts';
 import type { JournalEventOf } from '../record/journal/events.ts';
 import { readRun } from '../record/journal/read.ts';
-import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
+import { eventsOf } from '../record/journal/recorded-run.ts';
 import { holdMs } from './hold.ts';
-import { type Rule, testsFor } from './judge-rule.ts';
-import { recordedTest } from './recorded-test.ts';
+import type { Rule } from './read-rules.ts';
+import { recordedTest, type TestResult } from './recorded-test.ts';
 import { stillFires } from './spans.ts';
-import type { AlertTest } from './tests.ts';
-
-export interface TestResult {
-  readonly test: AlertTest;
-  /** Its folder. */
-  readonly run: string;
-  readonly journal: RecordedRun;
-}
+import { type AlertTest, testsFor } from './tests.ts';
 
 /**
  * The newest run of a test, in a folder of its name, that evaluated all rules of this test to the end, as they are now.
@@ -40,29 +33,34 @@ export async function findResult(
     if (!existsSync(join(run, 'run.json'))) continue;
     const result = { test, run, journal: await readRun(run) };
     const [started] = eventsOf(result.journal, 'run.started');
-    if (etcd !== '' && !(started && ranWith(started, etcd))) continue;
-    if (started && test.set?.some((setting) => differs(started, setting))) continue;
-    // A run lasts only as long as the rules need that were chosen then.
-    if (test.lasts && Number(started?.parameters[test.lasts]) < holdMs(test, rules)) continue;
+    if (started === undefined || (etcd !== '' && !ranWith(started, etcd))) continue;
+    if (!hadParameters(started, test, rules)) continue;
     const recorded = own.map((rule) => recordedTest(result, rule));
-    const [, waited = '0s'] = /--clear-within[ =](\S+)/.exec(started?.command ?? '') ?? [];
-    if (durationMs(waited) < clearWithinMs && recorded.flat().some(stillFires)) continue;
+    if (waitedMs(started) < clearWithinMs && recorded.flat().some(stillFires)) continue;
     if (recorded.every(({ length }) => length > 0)) return result;
   }
   return undefined;
 }
 
+type Started = JournalEventOf<'run.started'>;
+
+/** A fault lasts only as long as the rules needed then. */
+function hadParameters(started: Started, test: AlertTest, rules: readonly Rule[]): boolean {
+  const wasShort = test.lasts && Number(started.parameters[test.lasts]) < holdMs(test, rules);
+  return !wasShort && !test.set?.some((setting) => differs(started, setting));
+}
+
+const waitedMs = ({ command }: Started): number =>
+  durationMs(/--clear-within[ =](\S+)/.exec(command)?.[1] ?? '0s');
+
 /** An earlier version of drill may have run the test with another value. Journals have durations in milliseconds. */
-function differs({ parameters }: JournalEventOf<'run.started'>, setting: string): boolean {
+function differs({ parameters }: Started, setting: string): boolean {
   const [name = '', text = ''] = setting.split('=');
   const ran = parameters[name];
   return typeof ran === 'number' && ran !== (Number(text) || durationMs(text));
 }
 
-function ranWith(
-  { versions: { etcd, etcdSource }, startedAt }: JournalEventOf<'run.started'>,
-  asked: string,
-): boolean {
+function ranWith({ versions: { etcd, etcdSource }, startedAt }: Started, asked: string): boolean {
   const request = parseEtcdRequest(asked);
   if ('version' in request) return etcd === request.version;
   if (request.kind !== 'dir') return etcdSource === asked;

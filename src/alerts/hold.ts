@@ -1,8 +1,7 @@
-import { type Rule, testsFor } from './judge-rule.ts';
 import { rangesOf } from './promql.ts';
-import { promDurationMs } from './read-rules.ts';
+import { promDurationMs, type Rule } from './read-rules.ts';
 import { everySeconds } from './setups.ts';
-import type { AlertTest } from './tests.ts';
+import { type AlertTest, testsFor } from './tests.ts';
 
 /**
  * How long the fault of a test lasts. A rule needs its own `for`, and before that up to 5 minutes until its range has more

@@ -1,5 +1,6 @@
-import type { Rule, RuleTest } from './judge-rule.ts';
 import { aggregatesMembers, watchesMembers } from './lasting-outage.ts';
+import type { Rule } from './read-rules.ts';
+import type { RuleTest } from './recorded-test.ts';
 import { labelQueries } from './setups.ts';
 import { metricsOf } from './tests.ts';
 

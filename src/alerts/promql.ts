@@ -25,13 +25,12 @@ export function syntaxError(expr: string): string | undefined {
  *
  * - `metric`: a metric without its labels; `selector`: the same with them;
  * - `condition`: the whole expression with one operand of `and`, `or` or `unless` in place of both;
- * - `value`, `limit`: both sides of a comparison;
- * - `rated`: a side with the missing `rate()` around its buckets.
+ * - `value`, `limit`: both sides of a comparison.
  */
 export interface Part {
-  readonly kind: 'metric' | 'selector' | 'condition' | 'value' | 'limit' | 'rated';
+  readonly kind: 'metric' | 'selector' | 'condition' | 'value' | 'limit';
   readonly expr: string;
-  /** `value`, `limit`, `rated`: the operator of the comparison. */
+  /** `value`, `limit`: the operator of the comparison. */
   readonly operator?: string;
   /** `value`: the other side. */
   readonly limit?: string;
@@ -65,11 +64,9 @@ export function partsOf(expr: string): Part[] {
         }));
     if (node.getChild('BoolModifier')) return [];
     const sign = { operator: textOf(operator) };
-    const rated = withRate(expr, left);
     return [
       { kind: 'value', expr: textOf(left), ...sign, limit: textOf(right) },
       { kind: 'limit', expr: textOf(right), ...sign },
-      ...(rated === undefined ? [] : [{ kind: 'rated', expr: rated, ...sign } as const]),
     ];
   });
   const keyOf = (part: Part): string => `${part.kind} ${part.expr} ${part.operator ?? ''}`;
@@ -225,37 +222,36 @@ function isDefault(expr: string, node: Node): boolean {
 
 const ranges: readonly string[] = ['MatrixSelector', 'SubqueryExpr'];
 
-/** Buckets count from the start of etcd, so a quantile without `rate()` hardly moves after a while. */
-function withRate(expr: string, side: Node): string | undefined {
-  const quantile = nodes(side).find(({ name }) => name === 'HistogramQuantile')?.parent?.parent;
-  if (!quantile || nodes(quantile).some(({ name }) => ranges.includes(name))) return undefined;
-  const buckets = nodes(quantile).find(({ name }) => name === 'VectorSelector');
-  return (
-    buckets &&
-    `${expr.slice(side.from, buckets.from)}rate(${expr.slice(buckets.from, buckets.to)}[1m])${expr.slice(buckets.to, side.to)}`
-  );
-}
-
-export interface AppliedFunction {
-  readonly name: string;
-  readonly metric: string;
-}
-
-/** The functions around metrics: `increase` of `etcd_mvcc_db_total_size_in_bytes`. */
-export const appliedFunctions = (expr: string): AppliedFunction[] =>
+/** The functions that an expression calls, once for each call. */
+export const functionsOf = (expr: string): string[] =>
   nodes(parse(expr))
-    .filter(({ name }) => name === 'FunctionCall')
-    .flatMap((call) => {
-      const textOf = ({ from, to }: Node): string => expr.slice(from, to);
-      const name = call.getChild('FunctionIdentifier');
-      const range = nodes(call).find(({ name: kind }) => kind === 'MatrixSelector');
-      const selector = range?.getChild('VectorSelector');
-      const metric = selector?.getChild('Identifier');
-      if (!name || !metric) return [];
-      return [{ name: textOf(name), metric: textOf(metric) }];
-    });
+    .filter(({ name }) => name === 'FunctionIdentifier')
+    .map(({ from, to }) => expr.slice(from, to));
 
-/** The longest range or subquery, as it is written: `1h`. */
+export const hasOffset = (expr: string): boolean =>
+  nodes(parse(expr)).some(({ name }) => name === 'OffsetExpr');
+
+/** Each selector with the functions, aggregations and operators around it, innermost first: `rate`, `sum`, `>`. */
+export function operationsAround(expr: string): { selector: string; operations: string[] }[] {
+  const textOf = ({ from, to }: Node): string => expr.slice(from, to);
+  const around = ({ parent }: Node): string[] => {
+    if (parent === null) return [];
+    const operation = operationOf(parent);
+    return [...(operation ? [textOf(operation).toLowerCase()] : []), ...around(parent)];
+  };
+  return selectorsIn(parse(expr)).map((node) => ({
+    selector: textOf(node),
+    operations: around(node),
+  }));
+}
+
+function operationOf(node: Node): Node | null | undefined {
+  if (node.name !== 'BinaryExpr')
+    return node.getChild('FunctionIdentifier') ?? node.getChild('AggregateOp');
+  return children(node).filter(({ name }) => name !== 'LineComment')[1];
+}
+
+/** The ranges of selectors and subqueries, as they are written: `1h`. */
 export const rangesOf = (expr: string): string[] =>
   nodes(parse(expr))
     .filter(({ name, prevSibling }) => name === 'DurationExpr' && prevSibling?.name !== name)
@@ -280,14 +276,6 @@ export const children = (node: Node): Node[] => {
 };
 
 export const nodes = (node: Node): Node[] => [node, ...children(node).flatMap(nodes)];
-
-/** The labels of a `without (…)` that names `instance` but not `pod`: then each pod forms its own group. */
-export function keptLabels(expr: string): string | undefined {
-  const labels = nodes(parse(expr))
-    .filter(({ name, parent }) => name === 'GroupingLabels' && parent?.getChild('Without'))
-    .map(({ from, to }) => expr.slice(from, to).replace(/^\(|\)$/g, ''));
-  return labels.find((text) => /\binstance\b/.test(text) && !/\bpod\b/.test(text));
-}
 
 /** The labels in `by (…)` and `on (…)`. */
 export const groupedBy = (expr: string): string[] =>

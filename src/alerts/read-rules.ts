@@ -36,6 +36,9 @@ export interface FileRule {
   readonly unfit?: string | undefined;
 }
 
+/** What it takes to judge a rule. */
+export type Rule = Pick<FileRule, 'name' | 'expr' | 'forMs'> & Partial<FileRule>;
+
 export interface RuleFile {
   readonly path: string;
   /** The groups, unchanged, as a rule file of Prometheus. */
@@ -282,7 +285,8 @@ export function promDurationMs(text: string): number {
     (sum, [, n, unit = '']) => sum + Number(n) * (longUnits[unit] ?? 0),
     0,
   );
-  return longMs + (rest === '' && long !== '' ? 0 : rest === '0' ? 0 : durationMs(rest));
+  const hasRest = rest !== '0' && (rest !== '' || long === '');
+  return longMs + (hasRest ? durationMs(rest) : 0);
 }
 
 /** A duration in an expression, which may also be a number of seconds. NaN if it is neither. */

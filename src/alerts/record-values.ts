@@ -1,5 +1,6 @@
 import { messageOf } from '../lib/errors.ts';
 import { asJson, type JournalEvent } from '../record/journal/events.ts';
+import { firingExpiries, watchesExpiry } from './expiring-certificate.ts';
 import { firingFillings, watchesSpace } from './filling-database.ts';
 import { silentOutages, watchesMembers } from './lasting-outage.ts';
 import { metricTypes, queryRange, type Series } from './prometheus.ts';
@@ -73,6 +74,10 @@ export async function recordSimulations(
     if (watchesSpace(expr)) {
       const firing = await firingFillings(url, expr, range).catch(failed('other sizes'));
       note('alert-fillings', { expr, firing });
+    }
+    if (watchesExpiry(expr)) {
+      const firing = await firingExpiries(url, expr, range).catch(failed('other certificates'));
+      note('alert-expiries', { expr, firing });
     }
   }
 }

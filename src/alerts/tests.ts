@@ -1,4 +1,5 @@
-import { appliedFunctions, neededMetrics, watchedMetrics } from './promql.ts';
+import { hasOffset, metricOf, neededMetrics, operationsAround, watchedMetrics } from './promql.ts';
+import type { Rule } from './read-rules.ts';
 
 /**
  * One run that tests alert rules. `steps` are the ids of the steps in which something is wrong; without them, it is while a
@@ -106,6 +107,27 @@ export const alertTests: readonly AlertTest[] = [
   calm('defragmentation', 'defrag-under-load', 'members are defragmented', 3 * minute),
 ];
 
+/** The tests that judge a rule: it must fire in some, and stay silent in others. None if drill has no fault for it. */
+export function testsFor(rule: Rule): AlertTest[] {
+  const { expr, severity, unfit } = rule;
+  const metrics = metricsOf(expr);
+  const moving = testsThatMove(metrics, severity).flatMap((test) => [test, worseFault(rule, test)]);
+  if (moving.length === 0 || unfit !== undefined) return [];
+  return alertTests.filter(
+    (test) => moving.includes(test) || mustBeSilent(test, metrics, severity),
+  );
+}
+
+/** A warning that counts members may wait for more than one. */
+export const worseFault = ({ expr }: Rule, { id }: AlertTest): AlertTest | undefined =>
+  id === 'member-down' && /\b(?:sum|count|avg|max)\b/i.test(expr)
+    ? alertTests.find((test) => test.id === 'quorum-lost')
+    : undefined;
+
+/** These metrics depend only on which members run and lead. All others depend on load, data or hardware. */
+export const isMemberState = (metric: string): boolean =>
+  /^(?:up|etcd_server_(?:id|has_leader|is_leader|leader_changes_seen_total))$/.test(metric);
+
 const hasLeader = 'etcd_server_has_leader';
 const isLeader = 'etcd_server_is_leader';
 
@@ -157,7 +179,9 @@ export function metricsOf(expr: string): string[] {
 
 /** Otherwise, a rule about who leads asks whether there is a leader. */
 const watchesChanges = (expr: string): boolean =>
-  /\boffset\b/i.test(expr) ||
-  appliedFunctions(expr).some(
-    ({ name, metric }) => metric === isLeader && !name.endsWith('_over_time'),
+  hasOffset(expr) ||
+  operationsAround(expr).some(
+    ({ selector, operations: [first = ''] }) =>
+      metricOf(selector) === isLeader &&
+      /^(?:changes|resets|deriv|increase|i?rate|i?delta)$/.test(first),
   );

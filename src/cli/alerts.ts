@@ -1,14 +1,15 @@
 import { availableParallelism } from 'node:os';
-import { join, relative, resolve } from 'node:path';
+import { join, resolve } from 'node:path';
 import { connectEngine } from '../docker/connect-engine.ts';
 import { defaultEtcdVersion } from '../docker/images/etcd-versions.ts';
 import { printSteps } from '../docker/setup/print-steps.ts';
 import { findResult } from '../alerts/find-result.ts';
+import type { State } from '../alerts/finding.ts';
 import { holdMs, lookbackMs } from '../alerts/hold.ts';
-import { type RuleResult, judgeRule, type Rule, testsFor } from '../alerts/judge-rule.ts';
-import { notChecked } from '../alerts/not-checked.ts';
+import { judgeRule } from '../alerts/judge-rule.ts';
 import { type FileRule, readRules } from '../alerts/read-rules.ts';
-import { type AlertTest, alertTests } from '../alerts/tests.ts';
+import { type AlertTest, alertTests, testsFor } from '../alerts/tests.ts';
+import { summaryOf } from '../alerts/summary.ts';
 import { recordedTest } from '../alerts/recorded-test.ts';
 import { timeLeftMs } from '../alerts/time-left.ts';
 import { allSettled } from '../lib/all-settled.ts';
@@ -81,14 +82,22 @@ export default command({
     const results = (await findAll()).flatMap((result) => result ?? []);
     const verdicts = rules.map((rule) => ({
       rule,
-      findings: judgeRule(
+      ...judgeRule(
         rule,
         results.flatMap((result) => recordedTest(result, rule)),
       ),
     }));
-    return gravestCode([...codes, show(verdicts)]);
+    screen.write(summaryOf(verdicts));
+    return gravestCode([...codes, ...verdicts.map(({ state }) => exitCodes[state])]);
   },
 });
+
+const exitCodes: Readonly<Record<State, number>> = {
+  right: exitCode.held,
+  wrong: exitCode.violated,
+  part: exitCode.inconclusive,
+  open: exitCode.inconclusive,
+};
 
 type TestFlags = Pick<
   FlagValues<typeof alertsFlags>,
@@ -194,52 +203,4 @@ function wordsFor(
     '--output',
     output,
   ];
-}
-
-const marks: Readonly<Record<RuleResult['state'], string>> = {
-  right: '✓',
-  wrong: '✗',
-  part: '!',
-  open: '?',
-};
-
-function show(
-  verdicts: readonly { readonly rule: Rule; readonly findings: readonly RuleResult[] }[],
-): number {
-  const label = ({ name, severity }: Rule): string => (severity ? `${name} (${severity})` : name);
-  const width = Math.max(...verdicts.map(({ rule }) => label(rule).length));
-  const states = verdicts.map(({ rule, findings }) => {
-    const [worst] = findings;
-    const state = worst?.state ?? 'open';
-    // That a rule is silent when it must be is only worth a line if it never fires.
-    const told = findings.filter((each) => {
-      if (state === 'right') return each.text.startsWith('fired');
-      return state === 'part' ? each.state !== 'right' : each.state === state;
-    });
-    for (const [index, { text, run }] of told.entries()) {
-      const begin =
-        index === 0 ? `  ${marks[state]} ${label(rule).padEnd(width)}` : ' '.repeat(width + 4);
-      screen.write(
-        `${begin}  ${text}${run === undefined ? '' : `  [${relative(process.cwd(), run)}]`}\n`,
-      );
-    }
-    return state;
-  });
-  const counted = (state: RuleResult['state'], text: string): string[] => {
-    const count = states.filter((each) => each === state).length;
-    return count === 0 ? [] : [`${count} ${text}`];
-  };
-  const summary = [
-    ...counted('right', 'right'),
-    ...counted('wrong', 'wrong'),
-    ...counted('part', 'in part'),
-    ...counted('open', 'not decided'),
-  ];
-  const rules = states.length === 1 ? 'rule' : 'rules';
-  screen.write(`${states.length} ${rules}: ${summary.join(', ')}\n`);
-  const right = verdicts.filter((_, index) => states[index] === 'right');
-  for (const what of notChecked(right.map(({ rule }) => rule)))
-    screen.write(`Not checked: ${what}\n`);
-  if (states.includes('wrong')) return exitCode.violated;
-  return states.every((state) => state === 'right') ? exitCode.held : exitCode.inconclusive;
 }

@@ -21,6 +21,8 @@ export const alertObservations = {
     setup: z.enum(['hosts', 'pods']),
     reason: z.string(),
   }),
+  /** With how many made-up seconds until a certificate expires an expression would have a result. */
+  'alert-expiries': z.object({ expr: z.string(), firing: z.array(z.number()) }),
   /** At which made-up sizes an expression would have a result. With `one-`, a single member has the size. */
   'alert-fillings': z.object({
     expr: z.string(),

@@ -5,7 +5,7 @@ import { afterAll, expect, test } from 'vitest';
 import { findResult } from '../../src/alerts/find-result.ts';
 import { recordedTest } from '../../src/alerts/recorded-test.ts';
 import { alertTests } from '../../src/alerts/tests.ts';
-import type { JournalEvent } from '../../src/record/journal/events.ts';
+import { asJson, type JournalEvent } from '../../src/record/journal/events.ts';
 import { runOf } from '../fixtures/run-builder.ts';
 import { temporaryFolder } from '../fixtures/snapshots.ts';
 
@@ -114,27 +114,41 @@ test('a test whose fault was too short for a rule is repeated', async () => {
   expect(await foundWith(120_000)).toBeUndefined();
 });
 
-test('a test is repeated if its run has no results for lasting outages', () => {
-  const found = (...more: JournalEvent[]) => {
-    const journal = runOf({ events: [told, clear, end('done'), value, ...more] });
-    return recordedTest({ test: alertTests[0]!, run: '1', journal }, rule);
-  };
-  expect(found(outages)).toMatchObject([{ silentOutages: ['none'] }]);
-  expect(found({ ...outages, data: { expr: 'up < 1', silent: [] } })).toEqual([]);
-});
-
-test('a test is repeated if its run has no results for other sizes', () => {
-  const expr = 'etcd_mvcc_db_total_size_in_bytes > 1e8';
-  const found = (id: string, ...more: JournalEvent[]) => {
-    const events = [{ ...told, data: { ...told.data, expr } }, clear, end('done'), value, ...more];
-    const one = alertTests.find((each) => each.id === id)!;
-    return recordedTest({ test: one, run: '1', journal: runOf({ events }) }, { ...rule, expr });
-  };
-  const fillings = { ...value, name: 'alert-fillings', data: { expr, firing: ['full'] } };
-  expect(found('space-full', fillings)).toMatchObject([{ fillings: ['full'] }]);
-  expect(found('space-full')).toEqual([]);
-  expect(found('quiet')).toHaveLength(1);
-});
+test.for([
+  ['member-down', 'up == 0', 'alert-outages', { silent: ['none'] }, { silentOutages: ['none'] }],
+  [
+    'space-full',
+    'etcd_mvcc_db_total_size_in_bytes > 1e8',
+    'alert-fillings',
+    { firing: ['full'] },
+    { fillings: ['full'] },
+  ],
+  [
+    'certificates',
+    'cert_expiry < time()',
+    'alert-expiries',
+    { firing: [-60] },
+    { expiries: [-60] },
+  ],
+] as const)(
+  'the test %s of `%s` is repeated if its run lacks %s',
+  ([id, expr, name, data, read]) => {
+    const found = (testId: string, ...more: JournalEvent[]) => {
+      const events = [toldOf({ ...rule, expr }), clear, end('done'), value, ...more];
+      const one = alertTests.find((each) => each.id === testId)!;
+      return recordedTest({ test: one, run: '1', journal: runOf({ events }) }, { ...rule, expr });
+    };
+    const answer: JournalEvent = {
+      type: 'observation',
+      t: 9950,
+      name,
+      data: asJson({ expr, ...data }),
+    };
+    expect(found(id, answer)).toMatchObject([read]);
+    expect(found(id)).toEqual([]);
+    expect(found('quiet')).toHaveLength(1);
+  },
+);
 
 test('a test that ran with other parameters is repeated', async () => {
   const restart = alertTests.find(({ id }) => id === 'restart')!;

@@ -1,363 +1,427 @@
 import { describe, expect, test } from 'vitest';
-import { judgeRule, type RuleTest } from '../../src/alerts/judge-rule.ts';
-import { everySeconds } from '../../src/alerts/setups.ts';
-import { durationMs } from '../../src/lib/duration.ts';
-import { alertTests } from '../../src/alerts/tests.ts';
-import { down, firing, minute, silentTests, tested, worst } from '../fixtures/alert-tests.ts';
+import type { Finding, State } from '../../src/alerts/finding.ts';
+import type { Rule } from '../../src/alerts/read-rules.ts';
+import { summaryOf } from '../../src/alerts/summary.ts';
+import { type Change, firing, judged, minute, ruleOf, valuesOf } from '../fixtures/alert-tests.ts';
 
-describe('a rule', () => {
-  test('that fires and clears is right', () => {
-    const spans = [firing(2 * minute, 12 * minute)];
-    const found = judgeRule(down, [tested('member-down', down, spans), ...silentTests(down)]);
-    expect(found.map(({ state }) => state)).toEqual(Array(5).fill('right'));
-    expect(found.slice(0, 2)).toEqual([
-      {
-        state: 'right',
-        run: 'member-down',
-        text: 'fired 1 min after one of three members stopped, cleared 1 min after its end',
-      },
-      { state: 'right', run: 'quiet', text: 'silent while nothing is wrong' },
-    ]);
+const fsync = 'etcd_disk_wal_fsync_duration_seconds';
+const size = 'etcd_mvcc_db_total_size_in_bytes';
+const quota = 'etcd_server_quota_backend_bytes';
+const changes = 'etcd_server_leader_changes_seen_total';
+
+const down = ruleOf('up{job="etcd"} == 0');
+const critical = { ...down, severity: 'critical' };
+const quorum = ruleOf('sum(up) < 2', { severity: 'critical' });
+const slow = ruleOf(`histogram_quantile(0.99, rate(${fsync}_bucket[5m])) > 0.5`);
+const space = ruleOf(`${size} / ${quota} > 0.8`);
+const leaders = ruleOf(`increase(${changes}[1h]) > 0`);
+const expiry = ruleOf('probe_ssl_earliest_cert_expiry - time() < 30');
+const either = ruleOf('up == 0 or up > 1');
+
+const pending = (start: number, end: number) => firing(start, end, { state: 'pending' });
+const neighbour = firing(2, 12, { labels: { cluster: 'neighbour' } });
+const stallsMs = [4, 4.2, 4.4].map((t) => t * minute);
+const stopped = 'fired 1 min after one of three members stopped';
+const both = `${stopped}, cleared 1 min after its end`;
+
+test('a rule that fires, clears and stays silent is right', () => {
+  const { state, findings } = judged(down);
+  expect(state).toBe('right');
+  expect(findings.map(({ run, code }) => `${run} ${code}`)).toEqual([
+    'member-down fired',
+    'quiet silent',
+    'restart silent',
+    'transfer silent',
+    'defragmentation silent',
+  ]);
+  expect(findings[0]).toMatchObject({ firedAfterMs: minute, clearedAfterMs: minute, text: both });
+});
+
+/** The code and state, the rule, the test and how it went, and the message. */
+const answers: [Finding['code'], State, Rule, string, Change | null, string][] = [
+  [
+    'false-alarm',
+    'wrong',
+    critical,
+    'member-down',
+    { spans: [firing(2.2, 12)] },
+    'fires after 1 min 12 s while one of three members was down, although the cluster works',
+  ],
+  [
+    'never-clears',
+    'wrong',
+    ruleOf(`${changes} > 0`),
+    'leader-changes',
+    { spans: [firing(2, Infinity)] },
+    'fired 1 min after the leader began to change again and again, but not cleared 2 min after its end: value 1 (limit 0)',
+  ],
+  [
+    'cleared-early',
+    'part',
+    down,
+    'member-down',
+    { spans: [firing(2, 6), firing(7, 12)] },
+    `${stopped}, but cleared 5 min before its end`,
+  ],
+  [
+    'template-fails',
+    'part',
+    down,
+    'member-down',
+    { spans: [firing(2, 12, { unreadable: 'summary' })] },
+    `${both}, but the template of its \`summary\` fails`,
+  ],
+  [
+    'condition-unmet',
+    'part',
+    either,
+    'all',
+    { values: valuesOf(either, 1, /> 1/) },
+    `${both}, but no test met 1 of its 2 conditions`,
+  ],
+  [
+    'silent-in-outage',
+    'part',
+    down,
+    'member-down',
+    { silentOutages: ['one'] },
+    `${both}, but it is silent once a member stays down`,
+  ],
+  [
+    'false-alarm-in-pods',
+    'part',
+    down,
+    'quiet',
+    { pods: [firing(4, 12)] },
+    'fires while nothing is wrong, with a `pod` label and a second cluster',
+  ],
+  [
+    'false-alarm-without-quota',
+    'part',
+    ruleOf(`${size} > ${quota}`),
+    'space-unused',
+    { spans: [firing(0, Infinity)], values: valuesOf(space, -1) },
+    `fires while more than half of the database was unused: value -1 (limit ${quota}); this cluster has no quota`,
+  ],
+  [
+    'missed',
+    'open',
+    slow,
+    'disk-slow',
+    { spans: [pending(2, 2.5)], values: valuesOf(slow, 0.6123) },
+    'silent while the disk of the leader was slow, and never pending for 1 min at a time: value 0.612 (limit 0.5)',
+  ],
+  [
+    'missed-in-pods',
+    'open',
+    down,
+    'member-down',
+    { pods: [neighbour] },
+    `${both}, but it is silent with a \`pod\` label and a second cluster`,
+  ],
+  [
+    'fired-for-neighbour',
+    'open',
+    down,
+    'member-down',
+    { pods: [firing(2, 12), neighbour] },
+    `${both}, but it also fired for a healthy second cluster`,
+  ],
+  [
+    'fired-for-neighbour',
+    'open',
+    down,
+    'quiet',
+    { pods: [neighbour] },
+    'fires for a healthy second cluster without load while nothing is wrong',
+  ],
+  [
+    'pending-early',
+    'open',
+    down,
+    'member-down',
+    { spans: [firing(1.5, 12)] },
+    'pending before one of three members stopped',
+  ],
+  [
+    'fired-late',
+    'open',
+    down,
+    'member-down',
+    { spans: [firing(11.5, 13)] },
+    'silent while one of three members was down, but fired 30 s after its end',
+  ],
+  [
+    'not-cleared',
+    'open',
+    ruleOf('min_over_time(up[1h]) == 0'),
+    'member-down',
+    { spans: [firing(2, Infinity)] },
+    `${stopped}, but not cleared 2 min after its end; it looks back for 1h, so run again with a longer \`--clear-within\``,
+  ],
+  [
+    'still-pending',
+    'open',
+    down,
+    'quiet',
+    { spans: [pending(5, Infinity)] },
+    'pending while nothing is wrong, but the run ended before it could fire',
+  ],
+  [
+    'unexplained-alarm',
+    'open',
+    down,
+    'quiet',
+    { spans: [firing(5, 6)], stallsMs },
+    'fires while nothing is wrong; the machine stalled, too',
+  ],
+  [
+    'unexplained-alarm',
+    'open',
+    leaders,
+    'quiet',
+    { spans: [firing(5, 6)], electionsMs: [0, minute] },
+    'fires while nothing is wrong: value 1 (limit 0); the cluster had an election that drill did not cause',
+  ],
+  [
+    'unexplained-alarm',
+    'open',
+    slow,
+    'quiet',
+    { spans: [firing(5, 6)] },
+    'fires while nothing is wrong: value 1 (limit 0.5); it may be meant for a cluster with another size, load, age or labels',
+  ],
+  [
+    'restart-unseen',
+    'open',
+    { ...down, forMs: 0 },
+    'member-down',
+    { spans: [firing(1.3, 12)] },
+    'silent while members restart one after another, but it may have missed them, and one scrape can fire it; give it a longer `for`',
+  ],
+  [
+    'wrong-expiry',
+    'open',
+    expiry,
+    'certificates',
+    { expiries: [-60, 0.1] },
+    'fired 1 min after the certificates were about to expire, cleared 1 min after its end, but it is silent an hour before a certificate expires; `time()` counts seconds',
+  ],
+  [
+    'query-failed',
+    'open',
+    down,
+    'quiet',
+    { errors: [{ setup: 'hosts', reason: 'found duplicate series' }] },
+    'Prometheus could not evaluate it while nothing is wrong, with the labels `job` and `instance`: found duplicate series',
+  ],
+  ['no-result', 'open', down, 'quiet', null, 'the test `quiet` has no result'],
+  [
+    'no-result',
+    'open',
+    critical,
+    'member-down',
+    { fault: undefined },
+    'the drill `kill` did not inject its fault',
+  ],
+  [
+    'no-result',
+    'open',
+    down,
+    'member-down',
+    { fault: { startMs: minute, endMs: Infinity } },
+    `${stopped}; the fault could not be reverted`,
+  ],
+  [
+    'cannot-tell',
+    'open',
+    either,
+    'all',
+    { values: new Map([...valuesOf(either, 1)].filter(([expr]) => expr !== '(up > 1)')) },
+    `${both}, but Prometheus cannot evaluate 1 of its 2 conditions alone`,
+  ],
+];
+
+test.for(answers)('%s is %s', ([code, state, rule, id, change, text]) => {
+  const verdict = judged(rule, { [id]: change });
+  expect(verdict.findings[0]).toMatchObject({ code, text });
+  expect(verdict.state).toBe(state);
+});
+
+test.for<[string, Rule, Record<string, Change>]>([
+  [
+    'fires late, but was pending',
+    down,
+    { 'member-down': { spans: [pending(10, 11.5), firing(11.5, 13)] } },
+  ],
+  [
+    'hands over to another alert',
+    down,
+    { 'member-down': { spans: [firing(2, 6), firing(6, 12)] } },
+  ],
+  ['clears while leaders still change', leaders, { 'leader-changes': { spans: [firing(2, 6)] } }],
+  ['fires while the database fills', space, { 'space-full': { spans: [firing(0.5, 12)] } }],
+  [
+    'is only pending for the second cluster',
+    down,
+    { quiet: { pods: [{ ...neighbour, state: 'pending' }] } },
+  ],
+  [
+    'pages for one member',
+    { ...down, severity: 'page' },
+    { 'member-down': { spans: [firing(2, 12)] } },
+  ],
+  [
+    'warns only when two members are down',
+    ruleOf('count(up == 0) > 1'),
+    { 'member-down': { spans: [] }, 'quorum-lost': { spans: [firing(2, 12)] } },
+  ],
+  [
+    'ignores a restart that it saw',
+    { ...down, forMs: 0 },
+    { 'member-down': { spans: [firing(1.3, 12)] }, restart: { values: valuesOf(down, 0) } },
+  ],
+])('a rule is right if it %s', ([, rule, how]) => {
+  expect(judged(rule, how).state).toBe('right');
+});
+
+describe('a false alarm', () => {
+  test.for([
+    ['up{job="kube-etcd", env="prod"} == 0', 'wrong'],
+    ['count by (cluster) (up == 0) > 0', 'wrong'],
+    [`increase((max without (instance) (${changes}{job=~".*etcd.*"}))[15m:1m]) >= 4`, 'wrong'],
+    ['up{job="etcd-backup"} == 0', 'open'],
+    ['etcd_server_is_leader{site="dr"} == 1', 'open'],
+    ['max by (node) (up) == 0', 'open'],
+    ['SUM(up) < 5', 'open'],
+    ['avg_over_time(up[10m]) < 0.9', 'open'],
+    ['up unless up offset 1h', 'open'],
+  ] as const)('of %s is %s', ([expr, state]) => {
+    expect(judged(ruleOf(expr), { restart: { spans: [firing(2, 3)] } }).state).toBe(state);
   });
 
-  test('that was not seen in quiet times is not decided', () => {
-    const fired = tested('member-down', down, [firing(2 * minute, 12 * minute)]);
-    expect(worst(down, fired, ...silentTests(down, 'quiet'))).toEqual({
-      state: 'open',
-      text: 'the test `quiet` has no result',
-    });
-  });
-
-  test('that compares a counter with a limit never clears', () => {
-    const counter = 'etcd_server_leader_changes_seen_total';
-    const rule = { ...down, expr: `${counter} > 3` };
-    const values = new Map([[counter, { type: 'counter', points: [] }]]);
-    const spans = [firing(2 * minute, Infinity)];
-    expect(worst(rule, tested('leader-changes', rule, spans, { values }))).toMatchObject({
-      state: 'wrong',
-      text: expect.stringContaining(`the counter \`${counter}\` never decreases`) as string,
-    });
-  });
-
-  test('that does not clear is wrong without `rate()`, and not decided with a long range', () => {
-    const spans = [firing(7 * minute, Infinity)];
-    const raw = { ...down, expr: 'histogram_quantile(0.99, etcd_disk_x_bucket) > 0.5' };
-    expect(worst(raw, tested('disk-slow', raw, spans))).toMatchObject({
-      state: 'wrong',
-      text: expect.stringContaining(
-        'but not cleared 2 min after its end: without `rate()`',
-      ) as string,
-    });
-    const long = { ...down, expr: 'increase(etcd_disk_x[1h]) > 5' };
-    expect(worst(long, tested('disk-slow', long, spans))).toMatchObject({
-      state: 'open',
-      text: expect.stringContaining('it looks back for 1h') as string,
-    });
-  });
-
-  test('that Prometheus could not evaluate says so, and its silence is not right', () => {
-    const errors = [{ setup: 'hosts', reason: 'many-to-many matching not allowed' }] as const;
-    const why =
-      'Prometheus could not evaluate it, with the labels `job` and `instance`: many-to-many';
-    const open = { state: 'open', text: expect.stringContaining(why) as string };
-    expect(worst(down, { ...tested('member-down', down, []), errors })).toMatchObject(open);
-    const fired = tested('member-down', down, [firing(2 * minute, 12 * minute)]);
-    const silent = silentTests(down).map((each) => ({ ...each, errors }));
-    expect(worst(down, fired, ...silent)).toMatchObject(open);
-  });
-
-  test('whose template fails is right only in part', () => {
-    const spans = [{ ...firing(2 * minute, 12 * minute), unreadable: 'summary' }];
-    expect(worst(down, tested('member-down', down, spans), ...silentTests(down))).toMatchObject({
-      state: 'part',
-      text: expect.stringContaining('but the template of its `summary` fails') as string,
-    });
-  });
-
-  test('that fires only for the healthy neighbour is not decided', () => {
-    const spans = [firing(2 * minute, 12 * minute)];
-    const pods = spans.map((span) => ({ ...span, labels: { cluster: 'neighbour' } }));
-    expect(worst(down, tested('member-down', down, spans, { pods }))).toMatchObject({
-      state: 'open',
-      text: expect.stringContaining('down, with a `pod` label and a second cluster') as string,
-    });
-  });
-
-  test('is not decided if its fault could not be reverted', () => {
-    const wrong = { startMs: minute, endMs: Infinity };
-    const spans = [firing(2 * minute, Infinity)];
-    expect(worst(down, tested('member-down', down, spans, { wrong }))).toMatchObject({
-      state: 'open',
-      text: 'fired 1 min after one of three members stopped; the fault could not be reverted',
-    });
-  });
-
-  test('may fire while the database fills, but not before a fault', () => {
-    const space = { ...down, expr: 'etcd_mvcc_db_total_size_in_bytes > 1e8', forMs: 0 };
-    const spans = [firing(0.5 * minute, 12 * minute)];
-    expect(worst(space, tested('space-full', space, spans), ...silentTests(space))?.state).toBe(
-      'right',
-    );
-    expect(worst(down, tested('member-down', down, spans))).toMatchObject({
-      state: 'wrong',
+  test('before the fault is wrong', () => {
+    const [finding] = judged(down, { 'member-down': { spans: [firing(0.5, 12)] } }).findings;
+    expect(finding).toMatchObject({
+      code: 'false-alarm',
       text: 'fired before one of three members stopped',
     });
   });
 
-  test('that was pending before its fault is not decided', () => {
-    const one = tested('member-down', down, [firing(1.5 * minute, 12 * minute)]);
-    expect(worst(down, one, ...silentTests(down))).toMatchObject({
-      state: 'open',
-      text: 'pending before one of three members stopped',
-    });
+  test('that follows a fault at once is not excused by stalls', () => {
+    const one = { spans: [firing(2.2, 12)], stallsMs: [1000, 2000, 3000] };
+    expect(judged(critical, { 'member-down': one }).state).toBe('wrong');
+  });
+});
+
+describe('what Prometheus says of other outages, sizes and certificates', () => {
+  const guarded = { ...quorum, expr: 'etcd_server_has_leader == 0 and up > 0' };
+  const inUse = ruleOf('etcd_mvcc_db_total_size_in_use_in_bytes > 1e8');
+  test.for<[Rule, Change, Finding['code'], string]>([
+    [quorum, { silentOutages: ['two'] }, 'silent-in-outage', 'once two of three members stay down'],
+    [quorum, { silentOutages: ['all'] }, 'silent-in-outage', 'once all members stay down'],
+    [guarded, { silentOutages: ['all', 'only-up'] }, 'fired', 'all members down need another rule'],
+    [down, { silentOutages: ['two'] }, 'fired', 'two members down need another rule'],
+    [space, { fillings: ['full', 'one-full'] }, 'fired', 'value 1 (limit 0.8)'],
+    [space, { fillings: ['full'] }, 'fired', 'a single full member needs another rule'],
+    [space, { fillings: ['earlier'] }, 'fired', 'is almost full needs another rule'],
+    [inUse, { fillings: [] }, 'fired', 'full of unused space needs another rule'],
+    [space, { fillings: [] }, 'wrong-size', 'silent up to 99.5% of a quota of 2 GiB'],
+    [space, { fillings: ['quarter', 'full'] }, 'wrong-size', 'at a quarter of a quota of 8 GiB'],
+    [space, { fillings: ['third', 'full'] }, 'wrong-size', 'their sum with the quota of one'],
+    [expiry, { expiries: [-60, 0.1, 3599] }, 'wrong-expiry', 'an hour before'],
+    [expiry, { expiries: [] }, 'wrong-expiry', 'an hour before'],
+    [expiry, { expiries: [-60, 0.1, 3599, 7199] }, 'fired', 'after its end'],
+    [expiry, { expiries: [-60] }, 'fired', 'after its end'],
+  ])('case %#', ([rule, all, code, text]) => {
+    const finding = judged(rule, { all }).findings.find((each) => each.code !== 'silent');
+    expect(finding).toMatchObject({ code, text: expect.stringContaining(text) });
+  });
+});
+
+describe('a rule that fired, cleared and stayed silent', () => {
+  test.for<[string, Partial<Rule>, string]>([
+    [
+      'up == 0 and on () hour() >= 8',
+      {},
+      'what it does at another time, because it reads the clock',
+    ],
+    ['up == 0 and time() - process_start_time_seconds < 1800', {}, 'clock'],
+    [`${expiry.expr} and on () vector(time()) % 86400 > 28800`, {}, 'clock'],
+    [
+      'up == 0 and up offset 1h == 1',
+      {},
+      'what it does on an older cluster, because it has an `offset`',
+    ],
+    [
+      'up == 0',
+      { severity: '{{ $labels.tier }}' },
+      'when it must fire, because its severity is a template',
+    ],
+    ['up == 0', { labels: '{"instance":"etcd"}' }, 'because it replaces the label `instance`'],
+  ])('is beyond the tests with %s %j', ([expr, more, text]) => {
+    const { state, findings } = judged(ruleOf(expr, more));
+    expect(findings[0]).toMatchObject({ code: 'cannot-tell', text: expect.stringContaining(text) });
+    expect(state).toBe('open');
   });
 
-  test('that fires only after its fault is not decided', () => {
-    const spans = [firing(12.5 * minute, 13 * minute)];
-    expect(worst(down, tested('member-down', down, spans))).toMatchObject({
-      state: 'open',
-      text: 'silent while one of three members was down, but fired 1 min 30 s after its end',
-    });
-  });
-
-  test('that fires when the member is back is not decided, unless it was pending', () => {
-    const spans = [firing(11 * minute + 20_000, 13 * minute)];
-    expect(worst(down, tested('member-down', down, spans), ...silentTests(down))).toMatchObject({
-      state: 'open',
-      text: 'silent while one of three members was down, but fired 20 s after its end',
-    });
-    const pending = { ...firing(10 * minute, 11 * minute + 20_000), state: 'pending' } as const;
-    const slow = tested('member-down', down, [pending, ...spans]);
-    expect(worst(down, slow, ...silentTests(down))?.state).toBe('right');
-  });
-
-  test('that fires without a fault is wrong, unless the machine stalled', () => {
-    const spans = [firing(5 * minute, Infinity)];
-    const quiet = tested('quiet', down, spans, { wrong: undefined });
-    expect(worst(down, quiet)).toMatchObject({ state: 'wrong' });
-    const stallsMs = [4, 4.2, 4.4].map((t) => t * minute);
-    expect(worst(down, { ...quiet, stallsMs })).toMatchObject({ state: 'open' });
-    const counts = { ...down, expr: 'sum(up) <= count(up) / 2' };
-    const other = tested('quiet', counts, spans, { wrong: undefined, stallsMs });
-    expect(worst(counts, other)?.text).toMatch(/the machine stalled, too$/);
-  });
-
-  test('that is still pending at the end of a quiet run is not decided', () => {
-    const pending = { ...firing(5 * minute, Infinity), state: 'pending' } as const;
-    expect(worst(down, tested('quiet', down, [pending], { wrong: undefined }))).toMatchObject({
-      state: 'open',
-      text: 'pending while nothing is wrong, but the run ended before it could fire',
-    });
-  });
-
-  test('that compares the space with a quota of −1 is right only in part', () => {
-    const quota = 'etcd_server_quota_backend_bytes';
-    const space = {
-      ...down,
-      expr: `predict_linear(etcd_mvcc_db_total_size_in_bytes[4h], 60) > ${quota}`,
-    };
-    const values = new Map([[quota, { points: [[minute, -1, -1]] as const }]]);
-    const spans = [firing(11 * minute, Infinity)];
-    expect(worst(space, tested('space-unused', space, spans, { values }))).toMatchObject({
-      state: 'part',
-      text: expect.stringContaining(
-        `\`${quota}\` is -1, because the cluster has no quota`,
-      ) as string,
-    });
-  });
-
-  test.for(['critical', 'CRITICAL', 'crit'])(
-    'that is %s must not fire while the cluster works',
-    (severity) => {
-      const critical = { ...down, severity };
-      const one = tested('member-down', critical, [firing(2.2 * minute, 12 * minute)]);
-      expect(worst(critical, one)).toMatchObject({
-        state: 'wrong',
-        text: 'fires after 1 min 12 s while one of three members was down, although the cluster works',
-      });
-    },
-  );
-
-  test('with a severity of the team may fire when one member is down, or only without a quorum', () => {
-    const page = { ...down, severity: 'page' };
-    const lost = tested('quorum-lost', page, [firing(2 * minute, 12 * minute)]);
-    const spans = [firing(2 * minute, 12 * minute)];
-    for (const during of [spans, []]) {
-      const one = tested('member-down', page, during);
-      expect(worst(page, lost, one, ...silentTests(page))?.state).toBe('right');
-    }
-  });
-
-  test('that takes each pod for a cluster is told so', () => {
-    const expr = 'sum without (instance) (up == bool 1) < 2';
-    const critical = { ...down, expr, severity: 'critical' };
-    const pods = [firing(4 * minute, 12 * minute)];
-    expect(worst(critical, tested('member-down', critical, [], { pods }))?.text).toContain(
-      'with a `pod` label and a second cluster, although the cluster works: `without (instance)` keeps the label `pod`',
-    );
-  });
-
-  test('that counts a restart as changes of the leader is wrong, even on a slow machine', () => {
-    const expr = 'increase(max(etcd_server_leader_changes_seen_total)[15m:1m]) >= 4';
-    const changes = { ...down, expr };
-    const spans = [firing(7 * minute, 12 * minute)];
-    const stallsMs = [6, 6.2, 6.4].map((t) => t * minute);
-    const quiet = tested('restart', changes, spans, { stallsMs, electionsMs: [10, minute] });
-    expect(worst(changes, quiet)).toMatchObject({
-      state: 'wrong',
-      text: expect.stringContaining('the leader changed at most 2 times') as string,
-    });
-    const electionsMs = [1, 2, 3, 4].map((t) => t * minute);
-    expect(worst(changes, { ...quiet, electionsMs })?.state).toBe('open');
-  });
-
-  test('that clears while the member is still down is right only in part', () => {
-    const one = tested('member-down', down, [firing(2 * minute, 6 * minute)]);
-    expect(worst(down, one, ...silentTests(down))).toMatchObject({
-      state: 'part',
-      text: 'fired 1 min after one of three members stopped, but cleared 5 min before its end',
-    });
-    // The fault lasts only a minute longer than the range of a rule.
-    const late = tested('member-down', down, [firing(2 * minute, 10.5 * minute)]);
-    expect(worst(down, late, ...silentTests(down))?.state).toBe('part');
+  const labels = '{"size":"{{ $value }}"}';
+  test.for<[string, Partial<Rule>, string | undefined]>([
+    ['sum(etcd_server_proposals_failed_total) > 5', {}, 'counter-without-rate'],
+    [`count(histogram_quantile(0.99, ${fsync}_bucket) > 0.5) > 0`, {}, 'counter-without-rate'],
+    [`increase(${fsync}_sum[1m]) / ${fsync}_count > 0.05`, {}, 'counter-without-rate'],
+    [`sum(rate(${fsync}_sum[1m])) / count(${fsync}_sum) > 0.5`, {}, undefined],
+    [`increase((max(${changes}) or 0 * absent(${changes}))[15m:1m]) > 4`, {}, undefined],
+    [space.expr, { labels }, 'value-in-label'],
+    [space.expr, { labels, forMs: 0 }, undefined],
+    [down.expr, { labels }, undefined],
+    [down.expr, { labels: '{"instance":"{{ $labels.instance }}"}' }, undefined],
+  ])('with %s %j has the hint %s', ([expr, more, code]) => {
+    const { state, hints } = judged(ruleOf(expr, more));
+    expect(hints.map((hint) => hint.code)).toEqual(code ? [code] : []);
+    expect(state).toBe(code ? 'open' : 'right');
   });
 
   test.for([
-    [7 * minute, 'part'],
-    // Another alert of the rule takes over, as when a label changes.
-    [6 * minute, 'right'],
-  ] as const)('that ends at minute 6 and fires again at %i ms is %s', ([againMs, state]) => {
-    const spans = [firing(2 * minute, 6 * minute), firing(againMs, 12 * minute)];
-    expect(worst(down, tested('member-down', down, spans), ...silentTests(down))?.state).toBe(
-      state,
-    );
-  });
-
-  test('that clears during another fault is right, and the text says when', () => {
-    const rule = { ...down, expr: 'increase(etcd_server_leader_changes_seen_total[1m]) > 3' };
-    const one = tested('leader-changes', rule, [firing(2 * minute, 6 * minute)]);
-    expect(judgeRule(rule, [one]).at(-1)).toMatchObject({
-      state: 'right',
-      text: expect.stringContaining('cleared 5 min before its end') as string,
-    });
-  });
-
-  test('without a test is not decided', () => {
-    expect(worst(down)).toMatchObject({ state: 'open' });
-    expect(worst({ ...down, expr: 'my_metric > 1' })).toEqual({
-      state: 'open',
-      text: 'drill has no fault for my_metric',
-    });
-    const absent = { ...down, expr: 'absent(up{job="etcd"} == 1)', severity: 'critical' };
-    expect(worst(absent, tested('quorum-lost', absent, []))).toEqual({
-      state: 'open',
-      text: 'drill has no fault for this expression',
-    });
+    ['planned', /^planned/, '`planned` had no series; check its name'],
+    ['up{job="node"}', /node"\}$/, '`up{job="node"}` had no series; check its labels'],
+    [
+      'grpc_server_handling_seconds',
+      /^grpc/,
+      '`grpc_server_handling_seconds` had no series; etcd has it only with `--metrics=extensive`',
+    ],
+  ] as const)('is not decided if %s is missing', ([selector, missing, text]) => {
+    const rule = ruleOf(`up == 0 unless ${selector}`);
+    const { state, hints } = judged(rule, { all: { values: valuesOf(rule, 1, missing) } });
+    expect({ state, hints }).toEqual({ state: 'open', hints: [{ code: 'missing-metric', text }] });
   });
 });
 
-describe('the reason of a silent rule', () => {
-  const silent = (expr: string, values: RuleTest['values'], id = 'disk-slow'): string => {
-    const rule = { ...down, expr };
-    return worst(rule, tested(id, rule, [], { values }))?.text ?? '';
-  };
-  const seen = (value: number) => ({ points: [[5 * minute, 0, value]] as const });
-
-  test('a quantile without `rate()`', () => {
-    const raw = 'histogram_quantile(0.99, etcd_disk_x_seconds_bucket)';
-    const rated = 'histogram_quantile(0.99, rate(etcd_disk_x_seconds_bucket[1m]))';
-    const values = new Map([
-      ['etcd_disk_x_seconds_bucket', seen(9)],
-      [raw, seen(0.031)],
-      [rated, seen(0.506)],
-    ]);
-    expect(silent(`${raw} > 0.5`, values)).toBe(
-      'silent while the disk of the leader was slow: without `rate()` it sees 31 ms, not 506 ms, and looks at all time since the start',
-    );
-  });
-
-  test('a metric that does not exist, or only with a flag', () => {
-    const values = new Map([['up', seen(1)]]);
-    expect(silent('grpc_server_handling_seconds_bucket > 1', values)).toContain(
-      'only with `--metrics=extensive`',
-    );
-    expect(silent('etcd_disk_old > 1', values)).toContain('`etcd_disk_old` has no series here');
-  });
-
-  test('labels that match nothing', () => {
-    const values = new Map([['etcd_disk_x', seen(9)]]);
-    expect(silent('etcd_disk_x{job="kube-etcd"} > 1', values)).toContain(
-      '`etcd_disk_x{job="kube-etcd"}` matches nothing',
-    );
-  });
-
-  test('a limit that is out of reach', () => {
-    const rate = 'rate(etcd_server_proposals_failed_total[15m])';
-    const values = new Map([
-      ['etcd_server_proposals_failed_total', seen(9)],
-      [rate, seen(0.4)],
-    ]);
-    expect(silent(`${rate} > 5`, values, 'quorum-lost')).toContain(
-      'it saw 0.4, and its limit is 5 per second, which is 4500 in 15 minutes',
-    );
-  });
+test('a value that was sampled within the limit is not shown for an alert that fired', () => {
+  const [finding] = judged(slow, { all: { values: valuesOf(slow, 0.4) } }).findings;
+  expect(finding?.text).toMatch(/after its end$/);
 });
 
-test.for([
-  ['etcd_server_is_leader - etcd_server_is_leader offset 3m > 1', 'open'],
-  ['etcd_server_is_leader offset 10m unless etcd_server_is_leader', 'open'],
-  ['etcd_server_is_leader - etcd_server_is_leader offset 1m > 1', 'right'],
-  ['up - up offset (3m) > 1', 'open'],
-  ['up - max_over_time((up offset 1m)[1m:10s] offset 1m) > 1', 'open'],
-] as const)('the silence of %s in a test of 2 minutes is %s', ([expr, state]) => {
-  const rule = { ...down, expr };
-  const found = judgeRule(rule, [tested('transfer', rule, [], { endMs: 2 * minute })]);
-  expect(found.find(({ run }) => run === 'transfer')?.state).toBe(state);
-});
-
-test('every leader of the transfer test stays long enough to be scraped', () => {
-  const { set = [] } = alertTests.find(({ id }) => id === 'transfer') ?? {};
-  const pace = set.find((each) => each.startsWith('pace='))?.slice('pace='.length);
-  expect(durationMs(pace ?? 0)).toBeGreaterThan(everySeconds * 1000);
-});
-
-test.each([
-  ['END - time() < 30', 'open'],
-  ['END{job=~".*etcd.*"} - time() < 30', 'open'],
-  ['min(END) - time() < 30', 'open'],
-  ['END - time() < 30 * 86400', 'right'],
-  ['END / 86400 - time() / 86400 < 30', 'right'],
-])('the rule for certificates `%s` is %s', (expr, state) => {
-  const rule = { ...down, expr: expr.replace('END', 'probe_ssl_earliest_cert_expiry'), forMs: 0 };
-  const wrong = { startMs: 66_000, endMs: 125_000 };
-  const one = tested('certificates', rule, [firing(100_000, 145_000)], { wrong });
-  expect(judgeRule(rule, [one, ...silentTests(rule)])[0]?.state).toBe(state);
-});
-
-test('a rule that also fires for the healthy second cluster is not decided', () => {
-  const own = firing(2 * minute, 12 * minute);
-  const pods = [own, { ...own, labels: { cluster: 'neighbour' } }];
-  expect(
-    worst(down, tested('member-down', down, [own], { pods }), ...silentTests(down)),
-  ).toMatchObject({
-    state: 'open',
-    text: expect.stringContaining('but also for a healthy second cluster'),
-  });
-});
-
-test('an error counts even in a test that was run for another rule', () => {
-  const fired = tested('member-down', down, [firing(2 * minute, 12 * minute)]);
-  const errors = [{ setup: 'hosts', reason: 'found duplicate series' }] as const;
-  const other = tested('quorum-lost', down, [], { errors });
-  expect(worst(down, fired, other, ...silentTests(down))).toMatchObject({
-    state: 'open',
-    text: expect.stringMatching(/^while the quorum was lost: .*found duplicate series$/),
-  });
-});
-
-test('a rule is still right if it is only pending for the second cluster', () => {
-  const own = firing(2 * minute, 12 * minute);
-  const pods = [own, { ...own, state: 'pending', labels: { cluster: 'neighbour' } } as const];
-  const fired = tested('member-down', down, [own], { pods });
-  expect(worst(down, fired, ...silentTests(down))?.state).toBe('right');
+test('the summary has what each rule did, its hints, the totals, and what is left to check', () => {
+  const raw = ruleOf(`${fsync}_sum > 0`, { name: 'Raw', labels: '{"v":"{{ $value }}"}' });
+  const apart = ruleOf(`sum(${size}) / ${quota} > 0.8`, { name: 'Apart' });
+  const summary = summaryOf([
+    judged({ ...quorum, name: 'Lost', expr: 'sum(up{env="prod"}) < 2', limit: 2 }),
+    judged({ ...down, name: 'Down' }, { quiet: { spans: [firing(2, 3)] } }),
+    judged(raw),
+    judged(apart, { all: { spans: [], values: valuesOf(apart, 1, /\//) } }),
+  ]);
+  expect(summary.split('\n')).toEqual([
+    '  ✓ Lost (critical)  fired 1 min after the quorum was lost, cleared 1 min after its end: value 1 (limit 2)  [quorum-lost]',
+    '  ✗ Down (warning)   fires while nothing is wrong  [quiet]',
+    '  ? Raw (warning)    fired 1 min after the disk of the leader became slow, cleared 1 min after its end: value 1 (limit 0)  [disk-slow]',
+    `                     hint: \`${fsync}_sum\` counts all events since etcd started; use \`rate()\` or \`increase()\``,
+    '                     hint: a label has `$value`, so `for` starts again whenever the value changes; use an annotation',
+    `  ? Apart (warning)  silent while the database was full: \`sum(${size}) / ${quota}\` had no value  [space-full]`,
+    '4 rules: 1 right, 1 wrong, 2 not decided',
+    'Not checked: that your members have the labels that the rules select. `etcd_server_id{env="prod"}` must list them.',
+    'Not checked: that `limit: 2` is enough for your members. If a rule has more alerts, Prometheus drops all of them.',
+    'Not checked: that the rules that count members are right for 5 or 7 of them. The tests have three.',
+    '',
+  ]);
 });

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { appliedFunctions, partsOf, rangesOf, syntaxError } from '../../src/alerts/promql.ts';
+import { operationsAround, partsOf, rangesOf, syntaxError } from '../../src/alerts/promql.ts';
 
 const expressions = (expr: string, kind: string): string[] =>
   partsOf(expr)
@@ -36,19 +36,14 @@ describe('the parts of an expression', () => {
     expect(expressions('up{job="x"} == 0', 'metric')).toEqual(['up']);
     expect(expressions('up{job="x"} == 0', 'selector')).toEqual(['up{job="x"}']);
   });
-
-  test('a quantile of buckets gets the `rate()` that it lacks', () => {
-    const rated = 'histogram_quantile(0.99, rate(x_bucket{a="b"}[1m]))';
-    expect(expressions('histogram_quantile(0.99, x_bucket{a="b"}) > 0.5', 'rated')).toEqual([
-      rated,
-    ]);
-    expect(expressions(`${rated} > 0.5`, 'rated')).toEqual([]);
-  });
 });
 
-test('the functions around metrics, and their ranges', () => {
+test('the operations around metrics, and their ranges', () => {
   const expr = 'increase(x{a="b"}[1h]) > 3 and max_over_time(y[15m:1m]) > 1';
-  expect(appliedFunctions(expr)).toEqual([{ name: 'increase', metric: 'x' }]);
+  expect(operationsAround(expr)).toEqual([
+    { selector: 'x{a="b"}', operations: ['increase', '>', 'and'] },
+    { selector: 'y', operations: ['max_over_time', '>', 'and'] },
+  ]);
   expect(rangesOf(expr)).toEqual(['1h', '15m']);
 });
 

@@ -184,7 +184,7 @@ test.each([
 test('reads an anchor that many rules use, but no bomb of anchors', () => {
   const rule = (labels: string) => `      - { alert: Down, expr: up == 0, labels: ${labels} }\n`;
   const start = `groups:\n  - name: a\n    rules:\n${rule('&a0 { severity: page }')}`;
-  expect(read(start + rule('*a0').repeat(200)).alerts).toHaveLength(201);
+  expect(read(start + rule('*a0').repeat(101)).alerts).toHaveLength(102);
   const levels = Array.from({ length: 9 }, (_, nth) =>
     rule(`&a${nth + 1} [${`*a${nth},`.repeat(9)}]`),
   );

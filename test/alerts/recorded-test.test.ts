@@ -28,9 +28,8 @@ test('a run that ended before the alerts could clear, or without Prometheus, is 
   expect(found(told, clear)).toEqual([]);
   expect(found(told, clear, cleared)).toEqual([]);
   const empty: JournalEvent = { ...value, data: { expr: 'down', points: [] } };
-  expect(found(told, clear, cleared, value, empty)).toMatchObject([
-    { asked: new Set(['up', 'down']) },
-  ]);
+  const [one] = found(told, clear, cleared, value, empty);
+  expect([...(one?.values.keys() ?? [])]).toEqual(['up', 'down']);
   const alert = (t: number, state: string): JournalEvent => ({
     type: 'observation',
     t,

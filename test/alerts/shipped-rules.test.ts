@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { syntaxError } from '../../src/alerts/promql.ts';
 import { readRules } from '../../src/alerts/read-rules.ts';
 import { metricsOf, testsThatMove } from '../../src/alerts/tests.ts';
+import { judged } from '../fixtures/alert-tests.ts';
 
 test('drill has a fault for every rule in compose/alerts.yaml', () => {
   const tests = readRules('compose/alerts.yaml').alerts.map(({ name, expr, severity }) => [
@@ -18,6 +19,14 @@ test('drill has a fault for every rule in compose/alerts.yaml', () => {
     ['EtcdRequestsFailing', 'quorum-lost'],
     ['EtcdCertificateExpires', 'certificates'],
   ]);
+});
+
+test('no hint or limit of the tests keeps a rule in compose/alerts.yaml from being right', () => {
+  const states = readRules('compose/alerts.yaml').alerts.map((rule) => {
+    const fault = { startMs: 90_000 - rule.forMs, endMs: 660_000 };
+    return judged(rule, { all: { fault } }).state;
+  });
+  expect(states).toEqual(Array(7).fill('right'));
 });
 
 test('the dashboard asks valid questions', () => {
