@@ -30,6 +30,11 @@ const windowMs = ({ expr }: Rule): number =>
 export const lookbackMs = ({ expr }: Pick<Rule, 'expr'>): number =>
   Math.min(15 * 60_000, longestRangeMs(expr));
 
+/** What a rule has seen stays in its range. */
+export const clearsWithinMs = (rules: readonly Rule[]): number =>
+  120_000 +
+  Math.max(0, ...rules.map((rule) => (rule.keepsMs ?? 0) + (rule.everyMs ?? 0) + lookbackMs(rule)));
+
 /** All that lets an expression have a result although a series is missing. */
 const noticesMissing = /\b(?:absent|(?:or|unless|scalar)\b)/i;
 

@@ -3,13 +3,20 @@ import type { Matcher } from './matcher.ts';
 
 export type Node = ReturnType<typeof parser.parse>['topNode'];
 
+/** Each rule is read many times, for each of its tests. */
+const parsed = new Map<string, Node>();
+
+export function parse(expr: string): Node {
+  const tree = parsed.get(expr) ?? parser.parse(inGrammar(expr)).topNode;
+  parsed.set(expr, tree);
+  return tree;
+}
+
 /** The grammar lacks `holt_winters` of Prometheus 2, and numbers such as `5.`. Texts of the same length keep all positions. */
-export const parse = (expr: string): Node =>
-  parser.parse(
-    expr
-      .replaceAll(/\bholt_winters\b/g, 'day_of_month')
-      .replaceAll(/(?<![\w.])(\d+)\.(?![\w.])/g, '$1 '),
-  ).topNode;
+const inGrammar = (expr: string): string =>
+  expr
+    .replaceAll(/\bholt_winters\b/g, 'day_of_month')
+    .replaceAll(/(?<![\w.])(\d+)\.(?![\w.])/g, '$1 ');
 
 /** What is wrong with an expression; undefined if it can be parsed. */
 export function syntaxError(expr: string): string | undefined {

@@ -1,5 +1,5 @@
 import { findPrometheus } from '../alerts/find-prometheus.ts';
-import { lookbackMs } from '../alerts/hold.ts';
+import { clearsWithinMs } from '../alerts/hold.ts';
 import type { RuleFile } from '../alerts/read-rules.ts';
 import type { AlertsPlan } from '../alerts/record-alerts.ts';
 import { requireLoadable } from '../alerts/require-loadable.ts';
@@ -21,8 +21,3 @@ export async function alertsPlan(
     clearWithinMs: flags['clear-within'] ?? clearsWithinMs(rules.alerts),
   };
 }
-
-/** What a rule has seen stays in its range. */
-export const clearsWithinMs = (alerts: RuleFile['alerts']): number =>
-  120_000 +
-  Math.max(0, ...alerts.map((rule) => (rule.keepsMs ?? 0) + rule.everyMs + lookbackMs(rule)));

@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
+import { clearsWithinMs } from '../../src/alerts/hold.ts';
 import { promDurationMs, readRules } from '../../src/alerts/read-rules.ts';
-import { clearsWithinMs } from '../../src/cli/alerts-plan.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'drill-rules-'));
 afterAll(() => rmSync(folder, { recursive: true }));
