@@ -18,7 +18,7 @@ export type Tool = {
 
 /**
  * Chooses the tool, in this order: the given program, the given image, an `etcdutl` or `etcdctl` in PATH of the minor
- * version that wrote the backup, an image of that version, any other program in PATH that can restore.
+ * version that wrote the backup, an image of that version, a newer program in PATH.
  */
 export async function findTool({
   etcdutl,
@@ -37,9 +37,20 @@ export async function findTool({
   if (etcdutl !== undefined && etcd !== undefined)
     throw new DrillError('`--etcdutl` and `--etcd` both name what restores: choose one.');
   if (etcdutl !== undefined) return onHost(etcdutl, bump);
+  if (etcd !== undefined) return inImage(etcd, usual, bump, announce);
+  const tool = await bestAtHand(usual, bump, announce);
+  if (usual !== undefined && minorOf(tool.version) < minorOf(usual)) throw tooOld(tool, usual);
+  return tool;
+}
+
+async function bestAtHand(
+  usual: string | undefined,
+  bump: number | undefined,
+  announce: Announce,
+): Promise<Tool> {
   const reasons: string[] = [];
   let other: Tool | undefined;
-  for (const program of etcd === undefined ? ['etcdutl', 'etcdctl'].filter(hasProgram) : [])
+  for (const program of ['etcdutl', 'etcdctl'].filter(hasProgram))
     try {
       const tool = await onHost(program, bump);
       if (usual === undefined || minorOf(usual) === minorOf(tool.version)) return tool;
@@ -48,12 +59,19 @@ export async function findTool({
       reasons.push(messageOf(error));
     }
   try {
-    return await inImage(etcd, usual, bump, announce);
+    return await inImage(undefined, usual, bump, announce);
   } catch (error) {
     if (other) return other;
     if (reasons.length === 0) throw error;
     throw new DrillError([...reasons, messageOf(error)].join('\n'), undefined, error);
   }
+}
+
+function tooOld(tool: Tool, usual: string): DrillError {
+  const flag = tool.kind === 'host' ? `--etcdutl ${tool.path}` : `--etcd ${tool.version}`;
+  return new DrillError(
+    `The cluster ran etcd 3.${minorOf(usual)}, but drill found only ${tool.program} ${tool.version}, which would downgrade it. Name the \`etcdutl\` of your etcd with \`--etcdutl FILE\`. To downgrade, add \`${flag}\`.`,
+  );
 }
 
 async function onHost(path: string, bump: number | undefined): Promise<Tool> {

@@ -22,7 +22,13 @@ test('prefers the program of the minor version that wrote the backup', async () 
   expect(await chosen({ etcdutl: '3.7.3' })).toMatchObject({ version: '3.7.3' });
 });
 
-test('uses another version only if there is no image', async () => {
+test('refuses an older version, and names the flag that downgrades', async () => {
+  await expect(chosen({ etcdctl: '3.4.23' }, '3.6.16')).rejects.toThrow(
+    'The cluster ran etcd 3.6, but drill found only etcdctl 3.4.23, which would downgrade it. Name the `etcdutl` of your etcd with `--etcdutl FILE`. To downgrade, add `--etcdutl etcdctl`.',
+  );
+});
+
+test('uses a newer version only if there is no image', async () => {
   expect(await chosen({ etcdutl: '3.7.3' }, '3.5.35')).toMatchObject({ version: '3.7.3' });
 });
 
