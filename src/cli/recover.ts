@@ -148,8 +148,8 @@ async function list(client: EtcdClient, given: Flags): Promise<void> {
     commandLine('recover', flags, { ...given, revision, yes: false });
   print(changeLines(changes, given, { backups, commandAt }));
   if (given.yes)
-    warnings.write(
-      'drill: Warning: nothing was written: `--yes` needs `--revision` or `--from`.\n',
+    throw new DrillError(
+      'Nothing was written. Say what the keys were with `--revision` or `--from`, as the list suggests.',
     );
 }
 

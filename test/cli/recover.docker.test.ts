@@ -50,7 +50,8 @@ test(
     });
     expect(await keysOf(other)).toEqual(['/a']);
     const listed = await drill(['recover', '--prefix', '/', '--yes', '--endpoints', one.address]);
-    expect(listed.stderr).toContain('nothing was written');
+    expect(listed.stderr).toContain('Nothing was written');
+    expect(listed.exitCode).toBe(3);
     const binary = await drill(['recover', '--prefix', '/\uFFFD', '--endpoints', one.address]);
     expect(binary.stderr).toContain('bytes that are not UTF-8');
   },
