@@ -3,7 +3,6 @@ import type { DataComparison } from '../../backup/take/compare-data.ts';
 import type { Manifest } from '../../backup/take/manifest.ts';
 import { listed } from '../../lib/listed.ts';
 import { amount } from '../../lib/format.ts';
-import { lacksKeys } from '../../report/lacks-keys.ts';
 
 export function backupLine(manifest: Manifest): string {
   const { keys, revision, sizeBytes, member, clusterId, etcdVersion, survivor, silentMembers } =
@@ -26,9 +25,6 @@ export function comparisonLines(comparison: DataComparison | undefined): string[
     ...notCompared.concat(neverCompared).map((each) => `  data not compared: ${each}`),
   ];
 }
-
-export const lostLines = ({ lostKeys }: Manifest): string[] =>
-  lostKeys ? [`  WARNING: it ${lacksKeys(lostKeys)}. An older backup may have them`] : [];
 
 /** Alarms are restored with the keys. */
 export function alarmText(alarms: readonly Alarm[]): string {

@@ -12,7 +12,8 @@ import { canBump } from '../../etcd/restore-tool.ts';
 import { quoted } from '../../lib/advice.ts';
 import { amount, visible } from '../../lib/format.ts';
 import { listed } from '../../lib/listed.ts';
-import { ageText, lostLines, sizeText } from '../backup/backup-lines.ts';
+import { ageText, sizeText } from '../backup/backup-lines.ts';
+import { flawsOf } from '../backup/flaws.ts';
 import { kubernetesLines } from '../backup/kubernetes-lines.ts';
 import { rawRisks } from '../backup/verify.ts';
 import { program } from '../screen.ts';
@@ -181,7 +182,7 @@ function originLines(manifest: SettledRestore['manifest']): string[] {
   return [
     `  taken ${manifest.takenAt}, ${age}: later writes are lost${manifest.survivor ? ', and perhaps the last ones before, because no leader confirmed its data' : ''}`,
     ...silentLines(manifest.silentMembers ?? []),
-    ...lostLines(manifest),
+    ...flawsOf({}, manifest).map((flaw) => `  WARNING: ${flaw}`),
   ];
 }
 

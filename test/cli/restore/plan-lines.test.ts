@@ -150,10 +150,13 @@ test('says that a database would soon be full', () => {
   );
 });
 
-test('warns of a backup that lacks keys', () => {
-  const lacking = { ...manifest, lostKeys: 2 };
-  expect(planLines({ plan, summary, manifest: lacking, probed: [] }, flags)).toContainEqual(
-    expect.stringContaining('WARNING: it lacks 2 keys'),
+test.for([
+  [{ lostKeys: 2 }, 'WARNING: The backup lacks 2 keys'],
+  [{ differingMembers: ['m2'] as string[] }, 'WARNING: The data of m2 differed'],
+] as const)('names the flaws of a backup: %j', ([flaw, line]) => {
+  const flawed = { ...manifest, ...flaw };
+  expect(planLines({ plan, summary, manifest: flawed, probed: [] }, flags)).toContainEqual(
+    expect.stringContaining(line),
   );
 });
 
