@@ -4,6 +4,7 @@ import { readRetention } from '../backup/take/read-retention.ts';
 import { rotate } from '../backup/take/rotate.ts';
 import { takeFromAny } from '../backup/take/take-from-any.ts';
 import { openClient } from '../etcd/client.ts';
+import { exitCode } from '../lib/errors.ts';
 import { accessFlags, on, readTargets } from './access.ts';
 import { reportAndRotate } from './backup/report-and-rotate.ts';
 import { missingV2Keys } from './backup/v2-keys.ts';
@@ -25,6 +26,7 @@ export default command({
     'from-survivor': flag.switch('Back up a member whose cluster has lost its quorum'),
     keep: flag.text('AGE', 'Then remove backups older than AGE, for example 36h, 7d or 4w'),
     'keep-last': flag.text('N', 'Then remove all but the newest N backups'),
+    'without-v2': flag.switch('Accept that a backup lacks the data of the v2 API'),
     json,
     ...accessFlags,
   },
@@ -39,7 +41,7 @@ export default command({
   exitCodes: {
     0: 'The backup was taken and verified',
     1: 'A snapshot was rejected, members differ, or the backup has a flaw; no older backup was removed',
-    2: 'A survivor was backed up, but members that did not answer may have newer data',
+    2: 'A survivor was backed up, but members that did not answer may have newer data; or the cluster has data of the v2 API',
     3: 'The backup could not be taken, or old ones could not be removed',
   },
   run: async (flags) => {
@@ -57,16 +59,19 @@ export default command({
       const warn = (message: string): void => void warnings.write(`drill: ${message}\n`);
       const backup = await takeFromAny(clients, { folder, now, signal }, warn, {
         isSurvivor: flags['from-survivor'],
+        savesRejected: true,
       });
       // k3s serves only gRPC on its client port, and Kubernetes has no use for the v2 API.
       const mayHaveV2 = /^3\.[0-5]\./.test(backup.manifest.etcdVersion) && !backup.isOfKubernetes;
-      const missing = await missingV2Keys([...targets, ...backup.answering], mayHaveV2);
-      if (missing) warn(missing);
+      const asked = flags['without-v2'] ? [] : [...targets, ...backup.answering];
+      const missing = await missingV2Keys(asked, mayHaveV2);
       const rotateNow = async (removed: string[]): Promise<string[]> => {
         signal.throwIfAborted();
         return rotate(folder, backup, retention, Date.now(), warn, removed);
       };
       await reportAndRotate(backup, flags.json, rotateNow, flags.json ? print : say);
+      if (missing) warn(missing.message);
+      return missing?.isCertain ? exitCode.inconclusive : exitCode.held;
     } finally {
       for (const client of clients) await client[Symbol.asyncDispose]();
     }

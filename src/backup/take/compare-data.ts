@@ -52,7 +52,7 @@ export async function compareData(
   const hasMore = members.length > 0 && typeof counts[0] === 'number' && counts[0] < backup.keys;
   if (hasMore && !(await isProxy(source)))
     throw new DrillError(
-      `The snapshot of ${source.target.member} has ${amount(backup.keys, 'key')}, but that member counts only ${counts[0]}: its database is damaged. Take the backup from another member, and replace this one. If there is none, run \`etcdctl snapshot save\` before it restarts.`,
+      `The snapshot of ${source.target.member} has ${amount(backup.keys, 'key')}, but that member counts only ${counts[0]}: its database is damaged. Take the backup from another member, and replace this one.`,
       exitCode.violated,
     );
   const lostKeys = Math.max(...counts.filter((count) => typeof count === 'number')) - backup.keys;
@@ -268,7 +268,7 @@ function differs(
 ): DrillError {
   const remedy = isOutvoted
     ? `Take the backup from another member, and replace ${name}.`
-    : 'Nothing tells which is right: save a snapshot of each with `etcdctl snapshot save`, keep the backups that you have, and start the members that are missing.';
+    : 'Nothing tells which is right: keep a snapshot of each and the backups that you have, and start the members that are missing.';
   return new DrillError(
     `The data of ${name} differs from that of ${listed(different)} ${where}. ${remedy}`,
     exitCode.violated,

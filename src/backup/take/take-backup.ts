@@ -174,7 +174,7 @@ async function refuseAhead(
     .catch(() => undefined);
   if (status?.memberId === memberId && status.revision < revision)
     throw new DrillError(
-      `The snapshot of ${source.target.member} ends at revision ${revision}, but that member is only at ${status.revision}: its database is damaged. Take the backup from another member, and replace this one. If there is none, run \`etcdctl snapshot save\` before it restarts.`,
+      `The snapshot of ${source.target.member} ends at revision ${revision}, but that member is only at ${status.revision}: its database is damaged. Take the backup from another member, and replace this one.`,
       exitCode.violated,
     );
 }
@@ -186,7 +186,7 @@ function systemErrorOf(error: unknown): Error | undefined {
 }
 
 /** Names sort by time. */
-const nameOf = (takenAt: string, revision: number): string =>
+export const nameOf = (takenAt: string, revision: number): string =>
   `etcd-${takenAt.replaceAll(/[^0-9TZ]/g, '')}-r${revision}.db`;
 
 /** Waits until the member has what the cluster acknowledged; an isolated one never does. */

@@ -8,6 +8,7 @@ import { findMembers } from '../../etcd/find-members.ts';
 import { acknowledged, medianOf, needsRoot, readRevisions } from './acknowledged.ts';
 import { findSplit } from '../../etcd/split-cluster.ts';
 import { manifestPath } from './manifest.ts';
+import { saveRejected } from './save-rejected.ts';
 import { noPassword, type Source, survivors } from './survivors.ts';
 import { type Backup, type BackupRequest, MemberLags, takeBackup } from './take-backup.ts';
 import { NotWritten } from './write-stream.ts';
@@ -19,15 +20,22 @@ interface ClusterBackup extends Backup {
   readonly rejected: readonly string[];
 }
 
+interface Options {
+  /** The cluster has lost its quorum. */
+  readonly isSurvivor?: boolean;
+  /** Without a good snapshot, the rejected ones are saved. */
+  readonly savesRejected?: boolean;
+}
+
 /**
  * Takes a backup from the first endpoint that serves a good snapshot. Passes the reason of each
- * failure to `onRefused`. `isSurvivor`: its cluster has lost the quorum. Throws a `DrillError` with all reasons if every endpoint fails.
+ * failure to `onRefused`. Throws a `DrillError` with all reasons if every endpoint fails.
  */
 export async function takeFromAny(
   clients: readonly EtcdClient[],
   request: Omit<BackupRequest, 'source' | 'known' | 'cluster'>,
   onRefused: (reason: string) => void,
-  { isSurvivor = false }: { readonly isSurvivor?: boolean } = {},
+  { isSurvivor = false, savesRejected = false }: Options = {},
 ): Promise<ClusterBackup> {
   const {
     known,
@@ -39,6 +47,7 @@ export async function takeFromAny(
     ? await survivors(clients, opened, onRefused)
     : votersFirst(clients, members).map((client) => ({ client }));
   const refused: Silence[] = [];
+  const doubtful: EtcdClient[] = [];
   let code: DrillError['code'] = exitCode.couldNotRun;
   /** One that lacks a lease is kept only until another member has served a snapshot. */
   let latest: Backup | undefined;
@@ -69,24 +78,47 @@ export async function takeFromAny(
     } catch (error) {
       request.signal?.throwIfAborted();
       if (error instanceof NotWritten) throw error;
-      if (sources.length === 1 && error instanceof DrillError) throw error;
+      if (savesRejected && isOfData(error)) doubtful.push(source);
+      else if (sources.length === 1 && error instanceof DrillError) throw error;
       if (error instanceof DrillError && error.code === exitCode.violated) code = error.code;
       refused.push({ target: source.target, error });
       onRefused(reasonOf({ target: source.target, error }));
     }
   }
   if (latest) return served(latest);
-  const [advice] = refused.flatMap((each) => {
-    const said = messageOf(each.error);
-    if (isSurvivor && needsLogin(said)) return noPassword;
-    if (said.includes('permission denied')) return needsRoot;
-    const isLost = each.error instanceof EtcdError && each.error.kind === 'lost';
-    return remedyFor(each) ?? (isLost ? cutOff : []);
-  });
-  throw new DrillError(
-    `No member served a good snapshot:\n  ${refused.map(reasonOf).join('\n  ')}\nNo backup was written, and no older one was removed.${advice === undefined ? '' : ` ${advice}`}`,
-    code,
-  );
+  const outcome =
+    doubtful.length > 0
+      ? await savedLines(doubtful, request)
+      : ['No backup was written, and no older one was removed.'];
+  const reasons = refused.map((each) => `  ${reasonOf(each)}`);
+  const message = ['No member served a good snapshot:', ...reasons, ...outcome].join('\n');
+  const [advice] = refused.flatMap((each) => adviceFor(each, isSurvivor) ?? []);
+  throw new DrillError(advice === undefined ? message : `${message} ${advice}`, code);
+}
+
+async function savedLines(
+  sources: readonly EtcdClient[],
+  request: Parameters<typeof saveRejected>[1],
+): Promise<string[]> {
+  const lines = [
+    'No older backup was removed. In case nothing better is left, the rejected data was saved unverified:',
+  ];
+  for (const source of sources) {
+    const place = await saveRejected(source, request).catch(
+      (error: unknown) => `not saved: ${messageOf(error)}`,
+    );
+    request.signal?.throwIfAborted();
+    lines.push(`  ${source.target.member}: ${place}`);
+  }
+  return [...lines, 'Check such a file with `drill backup verify` before you restore it.'];
+}
+
+function adviceFor(refusal: Silence, isSurvivor: boolean): string | undefined {
+  const said = messageOf(refusal.error);
+  if (isSurvivor && needsLogin(said)) return noPassword;
+  if (said.includes('permission denied')) return needsRoot;
+  const isLost = refusal.error instanceof EtcdError && refusal.error.kind === 'lost';
+  return remedyFor(refusal) ?? (isLost ? cutOff : undefined);
 }
 
 /** Some releases let a learner serve a snapshot, but not hash its data for the comparison. */

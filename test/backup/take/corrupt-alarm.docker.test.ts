@@ -1,5 +1,6 @@
 import { globSync, readdirSync } from 'node:fs';
 import { expect, test } from 'vitest';
+import { openSnapshot } from '../../../src/backup/snapshot/open-snapshot.ts';
 import { flipBit } from '../../../src/faults/disk/bit-flip.ts';
 import { drill } from '../../fixtures/drill.ts';
 import { startPods } from '../../fixtures/docker/pods.ts';
@@ -8,7 +9,7 @@ import { until } from '../../fixtures/until.ts';
 
 const value = 'drill-corruption: what was written here must be read here';
 
-test('refuses a backup while the cluster has a CORRUPT alarm', async () => {
+test('saves only rejected snapshots while the cluster has a CORRUPT alarm', async () => {
   using folder = temporaryFolder();
   const portableFlags = ['--corrupt-check-time=1s'];
   await using pods = await startPods({ portableFlags }, { name: 'corrupt' });
@@ -36,7 +37,10 @@ test('refuses a backup while the cluster has a CORRUPT alarm', async () => {
       /(\S+) has the alarm CORRUPT: its data may be wrong\. .* finds the member that differs/,
     ) as string,
   });
-  expect(readdirSync(folder.path)).toEqual(taken);
+  expect(readdirSync(folder.path)).toEqual([...taken, 'rejected']);
+  const rejected = globSync(`${folder.path}/rejected/*.db`);
+  expect(rejected).toHaveLength(3);
+  for (const file of rejected) expect((await openSnapshot(file)).keys).toBe(1);
 }, 120_000);
 
 test(

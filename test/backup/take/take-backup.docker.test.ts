@@ -192,3 +192,14 @@ test('removes no older backup if etcd has lost a key in a compaction', async () 
     verified.push((await drill(['backup', 'verify', file])).exitCode);
   expect(verified).toEqual([exitCode.held, exitCode.violated]);
 });
+
+test('a backup that lacks the keys of the v2 API exits 2, unless that is accepted', async () => {
+  using folder = temporaryFolder();
+  await using old = await startSingleEtcd({ request: '3.5.16', flags: ['--enable-v2'] });
+  const put = { method: 'PUT', body: new URLSearchParams({ value: 'bar' }) };
+  expect((await fetch(`http://${old.address}/v2/keys/foo`, put)).status).toBe(201);
+  const words = ['backup', '--endpoints', old.address, '--to', folder.path];
+  expect(await drill(words)).toMatchObject({ exitCode: 2 });
+  expect(await drill([...words, '--without-v2'])).toMatchObject({ exitCode: 0, stderr: '' });
+  expect(globSync(`${folder.path}/*.db`)).toHaveLength(2);
+});

@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { readdirSync } from 'node:fs';
+import { globSync, readdirSync, readFileSync } from 'node:fs';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { checkServerIdentity, type PeerCertificate } from 'node:tls';
 import { expect, test } from 'vitest';
@@ -217,6 +217,17 @@ test('rejects a snapshot that is ahead of its member', async () => {
   await using client = openClient({ member: 'm1', address: etcd.address });
   const request = { folder: folder.path, now: () => new Date() };
   await expect(takeFromAny([client], request, () => undefined)).rejects.toThrow('is only at 2');
+  expect(readdirSync(folder.path)).toEqual([]);
+
+  const saving = takeFromAny([client], request, () => undefined, { savesRejected: true });
+  await expect(saving).rejects.toMatchObject({
+    code: 1,
+    message: expect.stringMatching(
+      /is only at 2[^]*saved unverified:\n {2}m1: \S+rejected\/\S+-m1\.db\n/,
+    ),
+  });
+  const [saved = ''] = globSync(`${folder.path}/rejected/*.db`);
+  expect(readFileSync(saved).equals(goldenSnapshot('3.5.35'))).toBe(true);
 });
 
 test.for([

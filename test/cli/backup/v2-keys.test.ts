@@ -15,9 +15,16 @@ async function toldWith(...nodes: readonly object[]) {
   return await missingV2Keys([down, { member: 'm1', address }]);
 }
 
+const told = (text: string, isCertain: boolean) => ({
+  message: expect.stringContaining(text),
+  isCertain,
+});
+
 // github.com/coreos/etcd-operator/issues/1268
 test('names the keys of the v2 API, which no snapshot contains', async () => {
-  expect(await toldWith({ key: '/service', dir: true })).toContain('lacks the keys of the v2 API');
+  expect(await toldWith({ key: '/service', dir: true })).toEqual(
+    told('lacks the keys of the v2 API', true),
+  );
   expect(await toldWith()).toBeUndefined();
 });
 
@@ -25,11 +32,15 @@ test('warns if the v2 API requires a login', async () => {
   await using server = createServer((_, response) => response.writeHead(401).end());
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
-  expect(await missingV2Keys([{ member: 'm1', address }])).toContain('users and any keys');
+  expect(await missingV2Keys([{ member: 'm1', address }])).toEqual(
+    told('users and any keys', true),
+  );
 });
 
 test('says that it could not ask, if there may be keys and no port serves HTTP', async () => {
   const silent = [{ member: 'm1', address: '127.0.0.1:1' }];
-  expect(await missingV2Keys(silent, true)).toContain('could not ask for keys of the v2 API');
+  expect(await missingV2Keys(silent, true)).toEqual(
+    told('could not ask for keys of the v2 API', false),
+  );
   expect(await missingV2Keys(silent, false)).toBeUndefined();
 });
