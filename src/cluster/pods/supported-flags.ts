@@ -1,4 +1,5 @@
 import type { Engine, EtcdImage } from '../../docker/engine.ts';
+import { etcdEnvironment } from '../../docker/etcd-environment.ts';
 import { runOnce } from '../../docker/run-once.ts';
 import { docker } from '../../docker/docker-errors.ts';
 import { askedFlags, flagsInHelp, namesOf } from './flags.ts';
@@ -37,6 +38,7 @@ function ask(engine: Engine, image: EtcdImage, words: readonly string[]): Promis
       const { output } = await runOnce(engine, {
         image: image.reference,
         command: ['etcd', ...words],
+        environment: etcdEnvironment(engine),
         hostConfig: { CapDrop: ['ALL'] },
       });
       return output;
