@@ -44,7 +44,7 @@ export default command({
     'run partition': 'Cut off the leader of three members for 10 s',
     'run partition --set target=majority --members 5': 'Cut off three of five members',
     'run rolling-upgrade --short': 'Upgrade a cluster under load, in half a minute',
-    "run 'disk-*' kill --members 3 --members 5 --etcd 3.6.16 --etcd 3.7.3":
+    "run 'disk-*' kill --members 3 --members 5 --etcd 3.6.16 --etcd 3.7.5":
       'Run several drills on two sizes and two versions, with one result',
   },
   notes: [etcdSources],

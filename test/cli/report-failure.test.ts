@@ -30,7 +30,7 @@ test('a run that cannot start leaves the reports that were asked for', async () 
   );
   expect(await readRuns([output.path])).toMatchObject([
     {
-      cell: 'partition hold=5s members=3 etcd=3.7.3',
+      cell: 'partition hold=5s members=3 etcd=3.7.5',
       json: { outcome: 'error', exitCode: 3, reasons: [expect.stringContaining(unreadable)] },
     },
   ]);
@@ -108,7 +108,7 @@ test('a shard without Docker reports its own cells, which a later run can replac
   ]);
   expect(stdout).toContain('::error title=');
   expect(await readRuns([output.path])).toMatchObject([
-    { cell: 'partition members=5 etcd=3.7.3', json: { outcome: 'error', seed: 1 } },
+    { cell: 'partition members=5 etcd=3.7.5', json: { outcome: 'error', seed: 1 } },
   ]);
 });
 
@@ -125,15 +125,15 @@ test('so does a shard that is cancelled while it waits for Docker', async () => 
   shard.signal('SIGTERM');
   expect((await shard.ended).exitCode).toBe(130);
   expect((await readRuns([output.path])).map(({ cell }) => cell).toSorted()).toEqual([
-    'kill members=3 etcd=3.7.3',
-    'partition members=3 etcd=3.7.3',
+    'kill members=3 etcd=3.7.5',
+    'partition members=3 etcd=3.7.5',
   ]);
 });
 
 test('so does a comparison without Docker', async () => {
   using output = temporaryFolder();
   vi.stubEnv('DOCKER_HOST', 'unix:///nowhere.sock');
-  const sides = ['--baseline', '3.6.16', '--candidate', '3.7.3'];
+  const sides = ['--baseline', '3.6.16', '--candidate', '3.7.5'];
   await drillHere(['compare', 'kill', ...sides, '--reporter', 'json', '--output', output.path]);
   expect(await readRuns([output.path])).toMatchObject([
     { cell: expect.stringMatching(/^kill .*members=3 etcd=3\.6\.16$/) },

@@ -74,7 +74,7 @@ test(
   { timeout: 60_000 },
   async () => {
     const flags = ['--listen-client-http-urls=http://127.0.0.1:2381'];
-    await using etcd = await startSingleEtcd({ request: '3.7.3', flags });
+    await using etcd = await startSingleEtcd({ request: '3.7.5', flags });
     const { stdout } = await drill([
       'upgrade',
       'check',

@@ -23,7 +23,7 @@ beforeAll(async () => {
   const engine = await connectEngine({ env: process.env });
   const toolbox = await ensureToolbox({ engine, announce: (_title, work) => work() });
   // Not any image of this version: other tests make some, and remove them.
-  const { reference } = await etcdOf(engine, 'go:3.7.3');
+  const { reference } = await etcdOf(engine, 'go:3.7.5');
   await docker(['network', 'create', '--subnet', '10.87.65.0/24', 'racks']);
   const addressOf = (name: string): string => `10.87.65.${names.indexOf(name) + 2}`;
   const peers = names.map((name) => `${name}=http://${addressOf(name)}:2380`).join(',');

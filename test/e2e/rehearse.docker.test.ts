@@ -18,7 +18,7 @@ import {
 import { until } from '../fixtures/until.ts';
 
 const env = { DRILL_PASSWORD: 'secret' };
-const small = ['--etcd', '3.7.3', '--members', '1'];
+const small = ['--etcd', '3.7.5', '--members', '1'];
 const words = [...small, '--user', 'root'];
 
 describe('drill rehearse', { timeout: 180_000 }, () => {
@@ -114,7 +114,7 @@ describe('drill rehearse', { timeout: 180_000 }, () => {
       'an etcd that is too old',
       ofNewerRelease,
       words,
-      'was written by etcd 3.8, and etcd 3.7.3 does not start from it',
+      'was written by etcd 3.8, and etcd 3.7.5 does not start from it',
     ],
   ])('rejects %s', async (_what, change, flags, message) => {
     using folder = temporaryFolder();
@@ -169,7 +169,7 @@ async function writeManifest(file: string, wrong: Partial<Manifest>): Promise<vo
     clusterId: 'cdf818194e3a8c32',
     member: { id: member.id, name: member.name },
     members: members.map(({ name, peerUrls }) => ({ name, peerUrls: [...peerUrls] })),
-    etcdVersion: '3.7.3',
+    etcdVersion: '3.7.5',
     storageVersion: version,
     ...wrong,
   };

@@ -24,7 +24,7 @@ const containers = names.map((name) => `${project}-${name}-1`);
 
 /** A cluster as Docker Compose starts it, with a restart policy. drill does not know it. */
 async function startStaging(): Promise<void> {
-  const label = 'label=io.etcd-drill.version=3.7.3';
+  const label = 'label=io.etcd-drill.version=3.7.5';
   const [image = ''] = (await docker(['images', '-q', '--filter', label])).split('\n');
   await docker(['network', 'create', project]);
   const peers = names.map((name) => `${memberName(name)}=http://${name}:2380`).join(',');

@@ -36,7 +36,7 @@ async function readSnapshot(): Promise<Buffer> {
 test('status returns the member, its leader and its version', async () => {
   const status = await withStorageVersion(client);
   expect(status).toMatchObject({
-    version: '3.7.3',
+    version: '3.7.5',
     storageVersion: '3.7.0',
     isLearner: false,
     errors: [],

@@ -4,7 +4,7 @@ import { openClient } from '../../src/etcd/client.ts';
 import { startSingleEtcd } from '../fixtures/docker/single-etcd.ts';
 
 test('validates and enables a downgrade by one minor version', async () => {
-  await using etcd = await startSingleEtcd({ request: '3.7.3' });
+  await using etcd = await startSingleEtcd({ request: '3.7.5' });
   await using client = openClient({ member: 'm', address: etcd.address });
   const admin = openAdmin(client);
 

@@ -10,7 +10,7 @@ const name = `drill-moved-${process.pid}`;
 
 /** Starts one member at a port that Docker chooses. `replace` makes a new container with the same data and address. */
 async function startMember(folder: string) {
-  const label = 'label=io.etcd-drill.version=3.7.3';
+  const label = 'label=io.etcd-drill.version=3.7.5';
   const [image = ''] = (await docker(['images', '-q', '--filter', label])).split('\n');
   onTestFinished(async () => {
     await docker(['rm', '-fv', name]);

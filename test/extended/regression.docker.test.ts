@@ -52,8 +52,8 @@ test('etcd 3.4.23 loses a delete event at the compacted revision, and the histor
   ]);
 });
 
-test('etcd 3.7.3 does not lose it', async () => {
-  const { proved, watches, ...ended } = await watchesOf('go:3.7.3');
+test('etcd 3.7.5 does not lose it', async () => {
+  const { proved, watches, ...ended } = await watchesOf('go:3.7.5');
   expect(ended).toEqual({ exitCode: 0, violated: [] });
   expect(proved).toEqual([true, true]);
   expect(watches.map(({ events }) => events)).toEqual(

@@ -5,7 +5,7 @@ import { connectEngine } from '../../src/docker/connect-engine.ts';
 import { ensureToolbox } from '../../src/docker/images/ensure-toolbox.ts';
 import { docker } from '../fixtures/docker/docker.ts';
 
-const status = { version: '3.7.3' };
+const status = { version: '3.7.5' };
 
 test('finds the dedicated disk behind a bind mount, if etcd does not run as root', async () => {
   const announce = <T>(_: string, task: () => Promise<T>) => task();

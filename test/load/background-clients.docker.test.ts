@@ -30,7 +30,7 @@ async function runWithLoad(
   input: LoadSpecInput,
   enough: (sink: MemorySink, done: readonly Defragmented[]) => boolean,
 ) {
-  const members = [{ name: 'm1', address: etcd.address, version: '3.7.3' }];
+  const members = [{ name: 'm1', address: etcd.address, version: '3.7.5' }];
   const sink = memorySink();
   const done: Defragmented[] = [];
   const spec = loadSpec({ ratePerSecond: 100, ...off, ...input });
@@ -158,7 +158,7 @@ test('compacts and defragments during the load', async () => {
 });
 
 test('records the errors of an unreachable member, without retrying in a tight loop', async () => {
-  const members = [{ name: 'nobody', address: '127.0.0.1:1', version: '3.7.3' }];
+  const members = [{ name: 'nobody', address: '127.0.0.1:1', version: '3.7.5' }];
   const sink = memorySink();
   const done: Defragmented[] = [];
   const spec = loadSpec({

@@ -132,8 +132,8 @@ test('records a recovery and its phases as steps, even if they fail', async () =
 test('offers only the versions prepared for the run', () => {
   const stage = stageWith(new UndoStack());
   expect(stage.image('3.6.16')).toBe(image);
-  expect(() => stage.image('3.7.3')).toThrow(
-    "The run has no image for etcd 3.7.3, only for 3.6.16. Add the version to the drill's `images`.",
+  expect(() => stage.image('3.7.5')).toThrow(
+    "The run has no image for etcd 3.7.5, only for 3.6.16. Add the version to the drill's `images`.",
   );
 });
 

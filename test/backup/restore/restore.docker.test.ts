@@ -19,7 +19,7 @@ const older = written(folder.path, goldenSnapshot('3.5.35'), 'older.db');
 const credentials = { user: 'root', password: () => 'secret' };
 let tool: Tool;
 beforeAll(async () => {
-  tool = await findTool({ etcd: 'go:3.7.3', bump: 1000, announce: (_title, task) => task() });
+  tool = await findTool({ etcd: 'go:3.7.5', bump: 1000, announce: (_title, task) => task() });
 }, 120_000);
 afterAll(() => folder[Symbol.dispose]());
 
@@ -39,7 +39,7 @@ test.each([undefined, 1000])(
     expect(readdirSync(dataDir)).toEqual(['member']);
     expect(statSync(dataDir).mode & 0o777).toBe(0o700);
     await using etcd = await startSingleEtcd({
-      request: 'go:3.7.3',
+      request: 'go:3.7.5',
       flags: ['--name=m1'],
       dataDir,
       credentials,
@@ -109,7 +109,7 @@ describe('a separate WAL directory', () => {
     ]);
     const files = { dataDir, walDir, credentials };
     await using etcd = await startSingleEtcd({
-      request: 'go:3.7.3',
+      request: 'go:3.7.5',
       flags: ['--name=m1'],
       ...files,
     });

@@ -58,7 +58,7 @@ test('a backup has its final name, is readable only by its owner, and has a corr
     clusterId,
     member: { id: memberId, name: 'only' },
     members: [{ name: 'only' }],
-    etcdVersion: '3.7.3',
+    etcdVersion: '3.7.5',
     storageVersion: '3.7.0',
     sha256: readFileSync(path).subarray(-32).toString('hex'),
     sizeBytes: statSync(path).size,

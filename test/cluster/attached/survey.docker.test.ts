@@ -13,7 +13,7 @@ import { resolveEtcdImage } from '../../../src/docker/images/resolve-etcd-image.
 import { docker } from '../../fixtures/docker/docker.ts';
 import { temporaryFolder, written } from '../../fixtures/snapshots.ts';
 
-const status = { version: '3.7.3' };
+const status = { version: '3.7.5' };
 
 const announce = <T>(_: string, task: () => Promise<T>) => task();
 

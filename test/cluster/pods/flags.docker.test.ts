@@ -16,7 +16,7 @@ const sources = {
   '3.3.25': 'deb:bullseye',
   '3.4.23': 'deb:bookworm',
   '3.5.16': 'deb:trixie',
-  '3.7.3': 'go:3.7.3',
+  '3.7.5': 'go:3.7.5',
 } as const;
 type Version = keyof typeof sources;
 
@@ -48,7 +48,7 @@ const flagsFor = async (version: Version, ...portableFlags: string[]): Promise<s
 };
 
 test('every member gets its addresses, peers and timeouts', async () => {
-  expect(await commandOn('3.7.3', {})).toEqual([
+  expect(await commandOn('3.7.5', {})).toEqual([
     'etcd',
     '--name=m1',
     '--data-dir=/data/etcd',
@@ -64,7 +64,7 @@ test('every member gets its addresses, peers and timeouts', async () => {
     '--logger=zap',
   ]);
   expect(await commandOn('3.3.25', {})).not.toContain('--logger=zap');
-  expect(await commandOn('3.7.3', { disks: { wal: 4e8 } })).toContain('--wal-dir=/wal/etcd');
+  expect(await commandOn('3.7.5', { disks: { wal: 4e8 } })).toContain('--wal-dir=/wal/etcd');
 });
 
 test.for([
@@ -122,7 +122,7 @@ test('sets a flag for each field of the spec, and none for omitted fields', () =
 
 test('leaves out the lag that needs a snapshot where it cannot be set', async () => {
   const spec = { catchUpEntries: 200 };
-  expect(await commandOn('3.7.3', spec)).toContain('--snapshot-catchup-entries=200');
+  expect(await commandOn('3.7.5', spec)).toContain('--snapshot-catchup-entries=200');
   expect(await commandOn('3.5.16', spec)).toContain('--experimental-snapshot-catchup-entries=200');
   expect((await commandOn('3.4.23', spec)).join(' ')).not.toContain('catchup');
 });
@@ -131,24 +131,24 @@ describe('uses the spelling of the version for a portable flag', () => {
   test.each<[Version, string, string]>([
     ['3.4.23', '--experimental-initial-corrupt-check', '--experimental-initial-corrupt-check'],
     ['3.5.16', '--initial-corrupt-check=true', '--experimental-initial-corrupt-check=true'],
-    ['3.7.3', '--experimental-initial-corrupt-check', '--feature-gates=InitialCorruptCheck=true'],
+    ['3.7.5', '--experimental-initial-corrupt-check', '--feature-gates=InitialCorruptCheck=true'],
     [
-      '3.7.3',
+      '3.7.5',
       '--experimental-initial-corrupt-check=false',
       '--feature-gates=InitialCorruptCheck=false',
     ],
-    ['3.7.3', '--experimental-enable-lease-checkpoint', '--feature-gates=LeaseCheckpoint=true'],
-    ['3.7.3', '--experimental-corrupt-check-time=5s', '--corrupt-check-time=5s'],
+    ['3.7.5', '--experimental-enable-lease-checkpoint', '--feature-gates=LeaseCheckpoint=true'],
+    ['3.7.5', '--experimental-corrupt-check-time=5s', '--corrupt-check-time=5s'],
     ['3.5.16', '--corrupt-check-time=5s', '--experimental-corrupt-check-time=5s'],
     ['3.4.23', '--unsafe-no-fsync', '--unsafe-no-fsync'], // not in its help
     ['3.5.16', '--enable-v2=true', '--enable-v2=true'],
-    ['3.7.3', '-metrics=extensive', '-metrics=extensive'],
+    ['3.7.5', '-metrics=extensive', '-metrics=extensive'],
   ])('%s: %s → %s', async (version, flag, spelled) => {
     expect(await flagsFor(version, flag)).toEqual([spelled]);
   });
 
   test('passes common flags to every version', async () => {
-    for (const version of ['3.4.23', '3.5.16', '3.7.3'] as const) {
+    for (const version of ['3.4.23', '3.5.16', '3.7.5'] as const) {
       const command = await commandOn(version, { backendBatchLimit: 500, preVote: false });
       expect(command.slice(-2)).toEqual(['--backend-batch-limit=500', '--pre-vote=false']);
     }
@@ -162,12 +162,12 @@ describe('extra flags', () => {
       '--unsafe-no-fsync',
       '--feature-gates=CompactHashCheck=true',
     ];
-    expect((await commandOn('3.7.3', { extraFlags })).slice(-3)).toEqual(extraFlags);
+    expect((await commandOn('3.7.5', { extraFlags })).slice(-3)).toEqual(extraFlags);
   });
 
   test.each<[Version, string, string]>([
-    ['3.7.3', '--experimental-corrupt-check-time=5s', '--corrupt-check-time=5s'],
-    ['3.7.3', '--experimental-initial-corrupt-check', '--feature-gates=InitialCorruptCheck=true'],
+    ['3.7.5', '--experimental-corrupt-check-time=5s', '--corrupt-check-time=5s'],
+    ['3.7.5', '--experimental-initial-corrupt-check', '--feature-gates=InitialCorruptCheck=true'],
     ['3.5.16', '--corrupt-check-time=5s', '--experimental-corrupt-check-time=5s'],
   ])('are refused if %s spells %s as %s', async (version, flag, spelled) => {
     await expect(commandOn(version, { extraFlags: [flag] })).rejects.toMatchObject({
@@ -179,10 +179,10 @@ describe('extra flags', () => {
 
 describe('rejects a flag that the version lacks', () => {
   test.each<[Version, ClusterSpecInput, string]>([
-    ['3.7.3', { extraFlags: ['--enable-v2'] }, 'enable-v2'],
-    ['3.7.3', { extraFlags: ['--proxy=on'] }, 'proxy'],
-    ['3.7.3', { extraFlags: ['--user=me'] }, 'user'],
-    ['3.7.3', { extraFlags: ['--peer-election-timeout=9000'] }, 'peer-election-timeout'],
+    ['3.7.5', { extraFlags: ['--enable-v2'] }, 'enable-v2'],
+    ['3.7.5', { extraFlags: ['--proxy=on'] }, 'proxy'],
+    ['3.7.5', { extraFlags: ['--user=me'] }, 'user'],
+    ['3.7.5', { extraFlags: ['--peer-election-timeout=9000'] }, 'peer-election-timeout'],
     ['3.5.16', { extraFlags: ['--feature-gates=InitialCorruptCheck=true'] }, 'feature-gates'],
     ['3.4.23', { extraFlags: ['--socket-reuse-port'] }, 'socket-reuse-port'],
     ['3.4.23', { extraFlags: ['--snapshot-catchup-entries=9'] }, 'snapshot-catchup-entries'],
