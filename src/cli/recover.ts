@@ -82,7 +82,7 @@ export default command({
       throw new DrillError(
         `The prefix ${visible(given.prefix)} has bytes that are not UTF-8. Name only the part before them.`,
       );
-    const target = await chosen(await readTargets(given, process.env), given.prefix);
+    const target = await chosen(await readTargets(given, process.env), given);
     await using client = openClient(target);
     try {
       if (given.revision === undefined && given.from === undefined) await list(client, given);
@@ -97,8 +97,8 @@ export default command({
   },
 });
 
-/** The first voter that is up to date; otherwise, and among several clusters, the first that answers, even with an error. */
-async function chosen(targets: readonly EtcdTarget[], prefix: string): Promise<EtcdTarget> {
+/** The first voter that is up to date; otherwise the first that answers, even with an error. Refuses to write to one of several clusters. */
+async function chosen(targets: readonly EtcdTarget[], { prefix, yes }: Flags): Promise<EtcdTarget> {
   const asked = targets.length === 1 ? [] : await Promise.all(targets.map(askStatus));
   const found = asked.filter(
     (each) => isAnswer(each) || (each.error instanceof EtcdError && each.error.kind === 'status'),
@@ -109,6 +109,11 @@ async function chosen(targets: readonly EtcdTarget[], prefix: string): Promise<E
   const key = prefix || '\0';
   const several = await severalClusters(found, key);
   if (!several) return (await currentVoter(found, key)) ?? target;
+  if (yes)
+    throw new DrillError(
+      `Nothing was written: ${several} Name the members of one cluster in \`--endpoints\`.`,
+      exitCode.violated,
+    );
   warnings.write(`drill: Warning: ${several} Only ${target.member} is asked.\n`);
   return target;
 }

@@ -43,6 +43,13 @@ test(
       stderr: expect.stringContaining('none of its members belong to this one') as string,
     });
     expect(await recover(one, '--yes')).toMatchObject({ exitCode: 0, stderr: '' });
+    const both = `${other.address},${one.address}`;
+    expect(await recover({ ...other, address: both }, '--yes', '--other-cluster')).toMatchObject({
+      exitCode: 1,
+      stderr: expect.stringMatching(
+        /Nothing was written: the endpoints belong to 2 clusters: .*\. Name the members of one cluster in `--endpoints`\.$/,
+      ) as string,
+    });
     expect(await keysOf(other)).toEqual([]);
     expect(await recover(other, '--yes', '--other-cluster')).toMatchObject({
       exitCode: 0,
