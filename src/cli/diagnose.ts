@@ -1,31 +1,21 @@
-import { chmodSync, statSync, writeFileSync } from 'node:fs';
-import { resolve } from 'node:path';
-import {
-  isReadable,
-  newestBackup,
-  newestFinds,
-  newestIntactOf,
-  withSafeTargets,
-} from '../backup/take/newest-backup.ts';
-import { backupsIn } from '../backup/take/rotate.ts';
 import { machinesIn } from '../cluster/attached/machines.ts';
 import { BrokenCluster, ifBroken } from '../etcd/broken-cluster.ts';
-import type { EtcdTarget } from '../etcd/client.ts';
 import { type Diagnosis, diagnose, diagnoseBroken } from '../etcd/diagnosis/diagnose.ts';
+import { silent, unreadMachines } from '../etcd/diagnosis/members.ts';
 import { readCluster } from '../etcd/diagnosis/read-cluster.ts';
 import { readPrefixes } from '../etcd/diagnosis/read-prefixes.ts';
-import { type ClusterState, clusterState } from '../etcd/diagnosis/state.ts';
+import type { ClusterState } from '../etcd/diagnosis/state.ts';
 import { readDowngrade } from '../etcd/upgrade/read-downgrade.ts';
 import { readV2Keys } from '../etcd/upgrade/read-v2-keys.ts';
-import { DrillError, type ExitCode, exitCode, explained } from '../lib/errors.ts';
+import { type ExitCode, exitCode } from '../lib/errors.ts';
 import { nameList } from '../lib/listed.ts';
-import { readText, sizeLimits } from '../lib/read-text.ts';
-import { describeIssue } from '../lib/schema-issue.ts';
 import { visible } from '../lib/format.ts';
 import { accessFlags, on, readTargets } from './access.ts';
 import { command, json } from './command.ts';
 import { brokenText, diagnosisText } from './diagnose/diagnosis-text.ts';
 import { loginOf } from './diagnose/login.ts';
+import { readBackups } from './diagnose/read-backups.ts';
+import { readSavedState, saveState } from './diagnose/saved-state.ts';
 import type { FlagTable, FlagValues } from './flags.ts';
 import { screen, warnings } from './screen.ts';
 
@@ -72,7 +62,7 @@ export default command({
   },
   run: async (given) => {
     const state =
-      given.from === undefined ? await read(given).catch(ifBroken) : readSaved(given.from);
+      given.from === undefined ? await read(given).catch(ifBroken) : readSavedState(given.from);
     if (state instanceof BrokenCluster) {
       if (given.save !== undefined)
         warnings.write(
@@ -81,10 +71,10 @@ export default command({
       const diagnosis = diagnoseBroken(state);
       return report(diagnosis, brokenText(diagnosis), given);
     }
-    if (given.save !== undefined) save(given.save, state);
+    if (given.save !== undefined) saveState(given.save, state);
     const diagnosis = diagnose(state);
     const code = report(diagnosis, diagnosisText(state, diagnosis, given), given);
-    const unread = state.members.filter((each) => each.id === undefined || each.hasUnreadMachine);
+    const unread = [...silent(state), ...unreadMachines(state)];
     if (code !== exitCode.held || unread.length === 0) return code;
     warnings.write(`drill: Inconclusive: could not read all of ${visible(nameList(unread))}.\n`);
     return exitCode.inconclusive;
@@ -103,68 +93,21 @@ async function read(given: Flags): Promise<ClusterState> {
   const beganMs = Date.now();
   if (!given.quick && process.stderr.isTTY)
     warnings.write(`Watching the cluster for ${watchMs / 1000} s …\n`);
-  const { state, voter, answering } = await readCluster(named, {
+  const cluster = await readCluster(named, {
     watchMs: given.quick ? 0 : watchMs,
     comparesValues: true,
     machineOf: await machinesIn(given.on, process.env),
   });
-  const backup = await newestBackupOf(state, answering, given.backup ?? 'backups', beganMs);
-  // A sample may include a lost key.
-  const prefixes = voter && !backup.backupFinds?.lostKeys && (await readPrefixes(voter));
+  const { state, voter, answering } = cluster;
+  const backups = await readBackups(cluster, given.backup, beganMs);
+  // A sample may include a lost key, which ends the member that reads it.
+  const maySample = voter && !backups.finds?.lostKeys;
   return {
     ...state,
     ...loginOf(given, process.env),
     ...(await readDowngrade(state, voter)),
-    ...(prefixes && { prefixes }),
-    ...backup,
+    ...(maySample && { prefixes: await readPrefixes(voter) }),
     ...((await readV2Keys(answering)) === 'some' && { v2Keys: 'some' as const }),
-    ...(given.backup && { backupFolder: given.backup }),
+    backups: { value: backups },
   };
-}
-
-async function newestBackupOf(
-  { clusterId = '', revision }: ClusterState,
-  targets: readonly EtcdTarget[],
-  folder: string,
-  beganMs: number,
-) {
-  const backups = await backupsIn(resolve(folder)).catch(() => []);
-  const cluster = { clusterId, revision, askedMs: Date.now(), targets };
-  const backupFinds = newestFinds(backups, cluster);
-  const newest = await newestIntactOf(backups, withSafeTargets(backups, cluster));
-  const isBackupUnread = newest !== undefined && !(await isReadable(newest.path));
-  // A backup that was taken while drill read the cluster may be ahead of what it read.
-  const backedUp = newestBackup(backups, beganMs, clusterId)?.manifest.revision ?? 0;
-  return {
-    ...(backedUp > revision && { backupAhead: backedUp }),
-    backupAt: newest?.manifest.takenAt ?? null,
-    backupFinds,
-    ...(isBackupUnread && { isBackupUnread }),
-  };
-}
-
-function save(path: string, state: ClusterState): void {
-  explained(
-    () => {
-      // `mode` applies only to a new file.
-      if (statSync(path, { throwIfNoEntry: false })?.isFile()) chmodSync(path, 0o600);
-      writeFileSync(path, `${JSON.stringify(state, null, 2)}\n`, { mode: 0o600 });
-    },
-    (reason) => `Cannot write ${path}: ${reason}.`,
-  );
-}
-
-function readSaved(path: string): ClusterState {
-  const input: unknown = explained(
-    () => JSON.parse(readText(path, sizeLimits.recorded)),
-    (reason) =>
-      `Cannot read \`--from ${path}\`: ${reason}. \`drill diagnose --save\` writes such files.`,
-  );
-  const parsed = clusterState.safeParse(input);
-  if (parsed.success) return parsed.data;
-  const [issue] = parsed.error.issues;
-  if (!issue) throw parsed.error;
-  throw new DrillError(
-    `${path}: ${describeIssue(issue, 'state', () => [], input)}. \`drill diagnose --save\` writes such files.`,
-  );
 }

@@ -1,4 +1,5 @@
 import { activityBetween } from '../etcd/diagnosis/activity.ts';
+import { blankMember, blankState } from '../etcd/diagnosis/blank-state.ts';
 import { diagnose } from '../etcd/diagnosis/diagnose.ts';
 import type { MemberState } from '../etcd/diagnosis/state.ts';
 import { faultsOf } from '../facts/faults.ts';
@@ -14,18 +15,10 @@ export function bottlenecksIn(run: RecordedRun): string[] {
         (sample) => sample && { atMs: sample.t, metrics: sample.values },
       );
       const activity = first && last && activityBetween(first, last, []);
-      return { ...unknown, name, ...(activity && { activity }) };
+      return { ...blankMember(name), ...(activity && { activity: { value: activity } }) };
     },
   );
-  const state = { clusterVersion: '', oldEntriesUpTo: 0, members, alarms: [], revision: 0 };
+  const state = { ...blankState(members), watch: { value: { blindMs: 0 } } };
   const when = fault === undefined ? 'During the run' : 'Before the first fault';
   return diagnose(state, ['slow-disk']).findings.map(({ why }) => `${when}, ${why}.`);
 }
-
-const unknown = {
-  version: '',
-  isLearner: false,
-  wasLearner: 'unknown',
-  dbSizeBytes: 0,
-  snapshotIndex: 'unknown',
-} as const;

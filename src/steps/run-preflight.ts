@@ -1,6 +1,6 @@
 import minorOf from 'semver/functions/minor.js';
 import type { Member } from '../cluster/member.ts';
-import { readState } from '../etcd/diagnosis/read-state.ts';
+import { lookAt } from '../etcd/diagnosis/read-state.ts';
 import type { ClusterState } from '../etcd/diagnosis/state.ts';
 import { preflight } from '../etcd/upgrade/preflight.ts';
 import type { Refusal } from '../etcd/upgrade/rule.ts';
@@ -68,14 +68,18 @@ const look = ({ cluster, step, observe, load }: UpgradeStage, to: string, histor
 async function ask(members: readonly Member[], to: string, history: History): Promise<Refusal[]> {
   const isNeeded = minorOf(to) >= 7 && history.oldEntriesUpTo !== 0;
   const indices = isNeeded ? await snapshotIndices(members) : new Map<string, number>();
-  const state = await readState(
+  const { state: seen } = await lookAt(
     members.map(({ name, client, admin }) => ({ ...client.target, name, admin })),
-    {
-      oldEntriesUpTo: history.oldEntriesUpTo,
-      wasLearner: (name) => history.promoted.includes(name),
-      snapshotIndex: (name) => indices.get(name) ?? 'unknown',
-    },
   );
+  const state: ClusterState = {
+    ...seen,
+    oldEntriesUpTo: history.oldEntriesUpTo,
+    members: seen.members.map((member) => ({
+      ...member,
+      wasLearner: history.promoted.includes(member.name),
+      snapshotIndex: indices.get(member.name) ?? 'unknown',
+    })),
+  };
   return preflight(state, to).filter(({ rule }) => !aboutRelease.has(rule));
 }
 

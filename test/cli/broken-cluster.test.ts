@@ -1,13 +1,14 @@
-import { readFileSync, statSync, writeFileSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { cluster, down } from '../fixtures/cluster-state.ts';
 import { drillHere } from '../fixtures/drill.ts';
 import { type FakeMember, startFakeMembers } from '../fixtures/fake-members.ts';
 import { temporaryFolder, written } from '../fixtures/snapshots.ts';
 
 async function perform(members: readonly FakeMember[], ...words: readonly string[]) {
-  await using cluster = await startFakeMembers(members);
-  return await drillHere([...words, '--endpoints', cluster.at(1)[0]?.address ?? '']);
+  await using fakes = await startFakeMembers(members);
+  return await drillHere([...words, '--endpoints', fakes.at(1)[0]?.address ?? '']);
 }
 
 const stuck = [{ fails: { Alarm: 'request timed out' } }];
@@ -50,17 +51,13 @@ test('only its owner can read a saved state, also if it replaces a file', async 
 });
 
 test.for([
-  ['a member that only its peers reach', { id: undefined, listedId: '2', unhealthy: 'refused' }, 2],
-  ['a machine that could not be read', { hasUnreadMachine: true }, 2],
+  ['a member that only its peers reach', down, 2],
+  ['a machine that could not be read', { machine: { unseen: 'no access' } }, 2],
   ['nothing unread', {}, 0],
 ] as const)('exits for %s', async ([, second, exitCode]) => {
   using folder = temporaryFolder();
-  const path = join(folder.path, 'state.json');
-  await perform([{}, {}, {}], 'diagnose', '--quick', '--save', path);
-  const state = JSON.parse(readFileSync(path, 'utf8')) as { members: object[] };
-  Object.assign(state.members[0]!, { peers: ['2', '3'] });
-  Object.assign(state.members[1]!, second);
-  writeFileSync(path, JSON.stringify(state));
+  const state = cluster({ m1: { traffic: { hears: ['m2-id'] } }, m2: second });
+  const path = written(folder.path, JSON.stringify(state), 'state.json');
   expect(await drillHere(['diagnose', '--from', path])).toMatchObject({
     exitCode,
     stderr: exitCode === 0 ? '' : 'drill: Inconclusive: could not read all of m2.',

@@ -3,20 +3,10 @@ import { expect, test } from 'vitest';
 import { diagnosisText } from '../../src/cli/diagnose/diagnosis-text.ts';
 import { loginOf } from '../../src/cli/diagnose/login.ts';
 import { drillCommand, etcdctl } from '../../src/etcd/diagnosis/commands.ts';
+import { member } from '../fixtures/cluster-state.ts';
 import { temporaryFolder, written } from '../fixtures/snapshots.ts';
 
-const members = [
-  {
-    name: 'm1',
-    id: 'a1',
-    endpoint: 'https://10.0.0.1:2379',
-    version: '3.7.4',
-    isLearner: false,
-    wasLearner: 'unknown',
-    snapshotIndex: 'unknown',
-    dbSizeBytes: 0,
-  },
-] as const;
+const members = [{ ...member('m1'), endpoint: 'https://10.0.0.1:2379' }];
 
 test('commands have the certificates and the user with which drill connected', () => {
   const shell = { members, ...loginOf({ cacert: 'my ca.pem', user: 'root' }, {}) };
@@ -59,14 +49,24 @@ test.each([
   ['http://10.0.0.1:2380 and m2 share a host', '! http://10.0.0.1:2380'],
   ['the cluster has one voter', '! The cluster'],
 ])('keeps the case of names: %s', (why, line) => {
-  const state = { members: [{ name: 'default' }, { name: 'node 1' }] } as never;
-  const finding = { rule: 'voters', severity: 'warning', why, remedy: 'Wait' } as const;
+  const state = { members: [member('default'), member('node 1')] } as never;
+  const finding = {
+    rule: 'voters',
+    code: 'any',
+    severity: 'warning',
+    why,
+    remedy: 'Wait',
+  } as const;
   const diagnosis = { findings: [finding], passed: [], unseen: [] };
   expect(diagnosisText(state, diagnosis, { verbose: false }).join('\n')).toContain(line);
 });
 
 test('checks that could not look for the same reason share a line', () => {
-  const unseen = (['slow-disk', 'starved-cpu'] as const).map((rule) => ({ rule, what: 'm2' }));
+  const unseen = (['slow-disk', 'starved-cpu'] as const).map((rule) => ({
+    rule,
+    code: 'any',
+    what: 'm2',
+  }));
   const diagnosis = { findings: [], passed: [], unseen };
   const text = diagnosisText({ members } as never, diagnosis, { verbose: false }).join('\n');
   expect(text).toContain('? slow-disk and starved-cpu: not checked: m2');
@@ -74,9 +74,11 @@ test('checks that could not look for the same reason share a line', () => {
 
 test('the last line counts findings and incomplete checks, too', () => {
   const diagnosis = {
-    findings: [{ rule: 'space', severity: 'failure', why: 'it is full', remedy: 'Compact' }],
+    findings: [
+      { rule: 'space', code: 'any', severity: 'failure', why: 'it is full', remedy: 'Compact' },
+    ],
     passed: [{ rule: 'tls', why: 'members announce only https' }],
-    unseen: [{ rule: 'growth', what: 'whether clients go on adding keys' }],
+    unseen: [{ rule: 'growth', code: 'any', what: 'whether clients go on adding keys' }],
   } as const;
   expect(diagnosisText({ members } as never, diagnosis, { verbose: false }).slice(-3)).toEqual([
     '  ? growth: not checked: whether clients go on adding keys',

@@ -22,7 +22,7 @@ test('checks a cluster without changing it', async () => {
       [
         'Not safe to change to 3.6.16:',
         '  promoted-learners: members that were added and removed again, if there were any, can come back after an upgrade from 3.5.16 to 3.6.16 and cost the quorum.',
-        '    First: Upgrade every member to 3.5.36, then restart each one again.',
+        '    First: Upgrade every member to 3.5.37, then restart each one again.',
         '  v2-data: the store of the v2 API may have data, with which 3.6.16 does not start.',
         '    First: Run `etcdutl check v2store --data-dir DIR` of etcd 3.5 (3.5.32 or later) on the host of each member. If it finds data in WAL records, restart the member without `--enable-v2`, but with `--snapshot-count=100` (in place of `ETCD_SNAPSHOT_COUNT`, if that is set) until it has written a snapshot, which takes 100 writes. If it finds keys in the store, start all members with `--enable-v2`, and run this command again: it says how to remove them. Then confirm with `--v2store-checked`.',
         'No client can write while the only voter restarts.',

@@ -1,10 +1,24 @@
 import { expect, test } from 'vitest';
-import { resultCode, resultText } from '../../src/cli/upgrade/result-text.ts';
-import { diagnose } from '../../src/etcd/diagnosis/diagnose.ts';
-import type { ClusterState, MemberState } from '../../src/etcd/diagnosis/state.ts';
+import * as result from '../../src/cli/upgrade/result-text.ts';
+import * as diagnosis from '../../src/etcd/diagnosis/diagnose.ts';
+import {
+  type FlatMember,
+  type FlatState,
+  migrateState,
+} from '../../src/etcd/diagnosis/migrate-state.ts';
 import { drillHere } from '../fixtures/drill.ts';
 
-const member = (name: string, version = '3.6.17'): MemberState => ({
+// The flat format describes a cluster in the fewest words.
+const flat =
+  <Rest extends unknown[], T>(
+    judge: (state: ReturnType<typeof migrateState>, ...rest: Rest) => T,
+  ) =>
+  (state: FlatState, ...rest: Rest): T =>
+    judge(migrateState(state), ...rest);
+const [resultCode, resultText] = [flat(result.resultCode), flat(result.resultText)];
+const diagnose = flat(diagnosis.diagnose);
+
+const member = (name: string, version = '3.6.17'): FlatMember => ({
   name,
   id: name,
   version,
@@ -21,7 +35,7 @@ const member = (name: string, version = '3.6.17'): MemberState => ({
 });
 
 /** A healthy cluster that was read without `--on`. */
-function facts(clusterVersion: string, each: Partial<MemberState> = {}): ClusterState {
+function facts(clusterVersion: string, each: Partial<FlatMember> = {}): FlatState {
   const names = ['m1', 'm2', 'm3'];
   const urls = { peerUrls: ['http://m:2380'], clientUrls: ['http://m:2379'] };
   return {
@@ -40,12 +54,12 @@ function facts(clusterVersion: string, each: Partial<MemberState> = {}): Cluster
 
 const withMachines = { flags: ['--name'], settings: {} };
 const peer = { whose: 'the peer certificate of m1', endsAt: '2036-01-01T00:00:00Z' };
-const on35 = (change: Partial<ClusterState>) => ({ ...facts('3.5.0'), ...change });
-const unhashed = (each: Partial<MemberState>) => facts('3.5.0', { hash: undefined, ...each });
-const onlyFromLeader = (others: Partial<MemberState>) =>
+const on35 = (change: Partial<FlatState>) => ({ ...facts('3.5.0'), ...change });
+const unhashed = (each: Partial<FlatMember>) => facts('3.5.0', { hash: undefined, ...each });
+const onlyFromLeader = (others: Partial<FlatMember>) =>
   on35({ members: facts('3.5.0', others).members.with(0, member('m1', '3.5.0')) });
 const renewed = { ...peer, isSigned: true, beginsAt: '2026-06-01T00:00:00Z' };
-const startedIn = (month: string): ClusterState => ({
+const startedIn = (month: string): FlatState => ({
   ...facts('3.5.0', { startedAtMs: Date.parse(month) }),
   certificates: [
     renewed,
@@ -55,7 +69,7 @@ const startedIn = (month: string): ClusterState => ({
 /** As with `--listen-client-http-urls`. */
 const withoutHttp = { quotaBytes: undefined, reaches: undefined, commandLine: undefined };
 
-test.each<[string, ClusterState]>([
+test.each<[string, FlatState]>([
   ['the variables and configuration files', facts('3.5.0')],
   ['the flags of m1, m2 and m3', facts('3.5.0', withoutHttp)],
   ['it is in no named volume', facts('3.6.0', { ...withMachines, hasNoVolume: true })],
@@ -63,7 +77,7 @@ test.each<[string, ClusterState]>([
   ['a downgrade to 3.4 is still enabled', on35({ isDowngradeUnknown: true })],
   ['same values, because that needs the role root', { ...unhashed({}), lacksRoot: true }],
   ['same values, because no answer', unhashed({ notHashed: 'no answer' })],
-  ['the data of m1, m2 and m3', unhashed({ differsFrom: undefined, dbSizeBytes: 2 ** 29 })],
+  ['the data of the members', unhashed({ differsFrom: undefined, dbSizeBytes: 2 ** 29 })],
   ['the quota of m2 and m3', onlyFromLeader({ quotaBytes: undefined })],
   ['the connection between m2 and m3', onlyFromLeader({ reaches: undefined })],
   ['where their ports can be reached', on35({ certificates: [{ whose: peer.whose }] })],
@@ -107,19 +121,19 @@ test('a confirmation covers neither another doubt about certificates, nor a refu
   expect(resultCode(state, '3.6.17', [refusal], ['space', 'renewed-certificates'])).toBe(1);
 });
 
-test.each<[string, ClusterState]>([
+test.each<[string, FlatState]>([
   ['whether a variable or file sets `force-new-cluster`', facts('3.5.0')],
   ['when the authority', on35({ certificates: [peer] })],
   ['of m1 and m2 were replaced since their start', startedIn('2026-07')],
   ['no metrics: `--on` with hosts or containers reads it', facts('3.5.0', withoutHttp)],
-  ['do not serve `etcd_network_active_peers`', facts('3.5.0', withoutHttp)],
+  ['the connections of the members', facts('3.5.0', withoutHttp)],
   [
     'the certificates in `--peer-client-cert-file`',
     { ...facts('3.5.0', { commandLine: ['--peer-client-cert-file'] }), certificates: [peer] },
   ],
-  ['which etcd 3.3 does not tell', unhashed({ version: '3.3.27', differsFrom: undefined })],
+  ['the data of the members', unhashed({ version: '3.3.27', differsFrom: undefined })],
   ['hashing more than 256 MiB', unhashed({ dbSizeBytes: 2 ** 29 })],
-  ['a write after a compaction', unhashed({ notHashed: 'required revision has been compacted' })],
+  ['has been compacted', unhashed({ notHashed: 'required revision has been compacted' })],
   [
     'm2 and m3, while members run different minor versions',
     on35({ members: [member('m1'), member('m2'), member('m3', '3.5.36')] }),
@@ -248,7 +262,7 @@ test.each([
   expect(stdout + stderr).toContain(said);
 });
 
-test.each<[Partial<MemberState>, boolean]>([
+test.each<[Partial<FlatMember>, boolean]>([
   [{ commandLine: ['--peer-crl-file=a.crl'] }, true],
   [{ commandLine: ['--client-crl-file=a.crl'] }, true],
   [{ ...withMachines, settings: { 'peer-crl-file': 'a.crl' } }, true],

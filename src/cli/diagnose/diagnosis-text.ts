@@ -1,4 +1,5 @@
-import { type Diagnosis, type RatedProblem, speedRules } from '../../etcd/diagnosis/diagnose.ts';
+import { type Diagnosis, type Finding, speedRules } from '../../etcd/diagnosis/diagnose.ts';
+import { answering } from '../../etcd/diagnosis/members.ts';
 import type { ClusterState } from '../../etcd/diagnosis/state.ts';
 import { listed } from '../../lib/listed.ts';
 import { amount, sentenceCase } from '../../lib/format.ts';
@@ -15,12 +16,12 @@ export function diagnosisText(
   { verbose, from }: { readonly verbose: boolean; readonly from?: string | undefined },
 ): string[] {
   const { clusterId, members, takenAt, lacksRoot } = state;
-  const versions = [...new Set(members.map(({ version }) => version).filter(Boolean))];
-  const isSpeed = ({ rule }: RatedProblem): boolean => speedRules.includes(rule);
-  const seconds = Math.max(0, ...members.map(({ activity }) => activity?.seconds ?? 0));
+  const versions = [...new Set(answering(state).map(({ version }) => version))];
+  const isSpeed = ({ rule }: Finding): boolean => speedRules.includes(rule);
+  const seconds = Math.max(0, ...members.map(({ activity }) => activity.value?.seconds ?? 0));
   const when = from === undefined ? '' : `, as of ${takenAt}`;
   const slow = findings.filter(isSpeed);
-  const linesOf = (finding: RatedProblem): string[] => findingLines(finding, members);
+  const linesOf = (finding: Finding): string[] => findingLines(finding, members);
   const healthy = passed.find(({ rule }) => rule === 'unhealthy-member');
   return [
     `Cluster ${clusterId} with ${amount(members.length, 'member')}, etcd ${listed(versions)}${when}`,
@@ -66,13 +67,13 @@ function summary({ findings, passed, unseen }: Diagnosis, isVerbose: boolean): s
   const parts = [
     ...found,
     `${amount(passed.length, 'check')} passed`,
-    ...(unseen.length > 0 ? [`${unseen.length} incomplete`] : []),
+    ...(unseen.length > 0 ? [`${new Set(unseen.map(({ rule }) => rule)).size} incomplete`] : []),
   ];
   return `${parts.join(', ')}.${isVerbose ? '' : ' Details: `--verbose`'}`;
 }
 
 function findingLines(
-  { severity, why, remedy, commands = [] }: RatedProblem,
+  { severity, why, remedy, commands = [] }: Finding,
   members: ClusterState['members'],
 ): string[] {
   return [

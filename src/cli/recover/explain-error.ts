@@ -5,7 +5,9 @@ import { refusesLogins, remedyFor, restartForLogins } from '../../etcd/explain-s
 import type { Login } from '../../etcd/diagnosis/commands.ts';
 import { freeSpace, losesRewrittenKeys } from '../../etcd/diagnosis/free-space.ts';
 import { readCluster } from '../../etcd/diagnosis/read-cluster.ts';
+import { compactedTo } from '../../etcd/diagnosis/retention.ts';
 import { revisionToCompact } from '../../etcd/diagnosis/revision-to-compact.ts';
+import { because } from '../../etcd/diagnosis/seen.ts';
 import { findMembers } from '../../etcd/find-members.ts';
 import { askStatus, isAnswer } from '../../etcd/locate-member.ts';
 import { DrillError, messageOf } from '../../lib/errors.ts';
@@ -80,14 +82,15 @@ export async function requireSpace(
       undefined,
       error,
     );
-  const { members } = state;
-  const compacted = Math.max(...members.map(({ compactedRevision = 0 }) => compactedRevision));
+  const compacted = compactedTo(state);
   const safe =
-    revision && (await revisionToCompact(voter, { newest: revision, compacted })).compactTo;
+    revision && (await revisionToCompact(voter, { newest: revision, compacted }))?.compactTo;
   // Without a number, `freeSpace` says to compact to the newest revision.
-  const limit = revision && { revision, compactTo: typeof safe === 'number' ? safe : revision };
+  const compactTo = typeof safe === 'number' ? safe : revision;
+  const value = compactTo && { ...state.newestWrites.value, compactTo };
+  const limit = revision && value && { revision, newestWrites: { value } };
   const { how, commands } = freeSpace({ ...state, ...login, ...limit }, 'NOSPACE');
-  const isUnsure = revision && typeof safe !== 'number' && members.some(losesRewrittenKeys);
+  const isUnsure = revision && typeof safe !== 'number' && losesRewrittenKeys(state);
   const steps = `${isUnsure ? mayLoseKeys : ''}${sentenceCase(how)}: ${inCode(commands)}.`;
   throw new DrillError(
     `${error.message}. The database is full. ${steps} ${revision === undefined ? again : noLater}`,
@@ -105,7 +108,7 @@ const isFull = ({ details }: EtcdError): boolean => details.includes('space exce
 const fullText = (revision: number | undefined, login: Login): string =>
   revision === undefined
     ? `The database is full. Compact and defragment it, and disarm the alarm. ${ofLearners} ${again}`
-    : `The database is full. In this order: ${inCode(freeSpace({ members: [], revision, ...login }, 'NOSPACE').commands)}. ${ofLearners} ${noLater}`;
+    : `The database is full. In this order: ${inCode(freeSpace({ members: [], revision, newestWrites: { unseen: because.notRead }, ...login }, 'NOSPACE').commands)}. ${ofLearners} ${noLater}`;
 
 const inCode = (commands: readonly string[]): string =>
   commands.map((each) => `\`${each}\``).join(', ');

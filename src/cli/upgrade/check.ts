@@ -2,10 +2,8 @@ import majorOf from 'semver/functions/major.js';
 import { machinesIn } from '../../cluster/attached/machines.ts';
 import { BrokenCluster, ifBroken } from '../../etcd/broken-cluster.ts';
 import { findingText } from '../../etcd/diagnosis/diagnose.ts';
-import { withLinks } from '../../etcd/diagnosis/heard-by.ts';
 import { readCluster } from '../../etcd/diagnosis/read-cluster.ts';
 import { readPrefixes } from '../../etcd/diagnosis/read-prefixes.ts';
-import { healthNow } from '../../etcd/diagnosis/read-state.ts';
 import type { ClusterState } from '../../etcd/diagnosis/state.ts';
 import { preflight, preflightWarnings } from '../../etcd/upgrade/preflight.ts';
 import { readDowngrade } from '../../etcd/upgrade/read-downgrade.ts';
@@ -86,25 +84,16 @@ function releaseOf(tag: string): string {
 }
 
 async function stateOf(given: FlagValues<typeof flags>): Promise<ClusterState> {
-  const {
-    state: read,
-    voter,
-    answering,
-  } = await readCluster(await readTargets(given, process.env), {
+  const { state, voter, answering } = await readCluster(await readTargets(given, process.env), {
+    listens: true,
     comparesValues: true,
     machineOf: await machinesIn(given.on, process.env),
   });
-  // They tell a cluster of Kubernetes, where advice differs.
-  const prefixes = voter && (await readPrefixes(voter));
-  const state = { ...read, ...(prefixes && { prefixes }) };
   const v2Keys = await readV2Keys(answering);
-  const members = (await withLinks(state, answering)).members.map(async (each) => {
-    const target = answering.find(({ member }) => member === each.name);
-    return { ...(target && (await healthNow(target, state.alarms.length > 0))), ...each };
-  });
   return {
     ...state,
-    members: await Promise.all(members),
+    // They tell a cluster of Kubernetes, where advice differs.
+    ...(voter && { prefixes: await readPrefixes(voter) }),
     ...loginOf(given, process.env),
     ...(await readDowngrade(state, voter)),
     ...(await readUsers(state, voter)),

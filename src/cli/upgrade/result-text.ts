@@ -6,7 +6,7 @@ import { fixesOf, flawsOf, isKnownRelease } from '../../etcd/releases/releases.t
 import type { ClusterState } from '../../etcd/diagnosis/state.ts';
 import { type ExitCode, exitCode } from '../../lib/errors.ts';
 import { listed } from '../../lib/listed.ts';
-import type { Refusal } from '../../etcd/upgrade/rule.ts';
+import { factsOf, type Refusal } from '../../etcd/upgrade/rule.ts';
 import { asRoot } from '../diagnose/as-root.ts';
 import { ignoredVariables } from '../../etcd/upgrade/rules/removed-flags.ts';
 import { type Unchecked, uncheckedFacts } from '../../etcd/upgrade/unchecked.ts';
@@ -47,7 +47,8 @@ function interruption({ members }: ClusterState): string[] {
 }
 
 /** A downgrade to 3.4 has no command: its members need a flag instead. */
-function requiredFlag({ members, clusterVersion }: ClusterState, to: string): string[] {
+function requiredFlag(state: ClusterState, to: string): string[] {
+  const { members, clusterVersion } = factsOf(state);
   const downgrade = minorVersions[minorOf(to)]?.downgrade;
   if (downgrade === undefined || lt(to, downgrade.least)) return [];
   // The version of the cluster drops with the first member.
@@ -62,7 +63,7 @@ function requiredFlag({ members, clusterVersion }: ClusterState, to: string): st
 }
 
 function lostSettings(state: ClusterState, to: string): string[] {
-  const lost = ignoredVariables(state, to).map((name) => `\`${name}\``);
+  const lost = ignoredVariables(factsOf(state), to).map((name) => `\`${name}\``);
   return lost.length === 0
     ? []
     : [

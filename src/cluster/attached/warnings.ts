@@ -2,11 +2,11 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { whyWritesDiverge } from '../../etcd/auth-revisions.ts';
 import type { Login } from '../../etcd/diagnosis/commands.ts';
 import { diagnose, findingText } from '../../etcd/diagnosis/diagnose.ts';
-import { withLinks } from '../../etcd/diagnosis/heard-by.ts';
+import { answering as answeringIn } from '../../etcd/diagnosis/members.ts';
 import { refusedPeers } from '../../etcd/diagnosis/peer-certificates.ts';
-import { readCluster } from '../../etcd/diagnosis/read-cluster.ts';
+import { readCluster, type ReadOptions } from '../../etcd/diagnosis/read-cluster.ts';
 import { quotaOf } from '../../etcd/diagnosis/member-quota.ts';
-import { fullFrom } from '../../etcd/diagnosis/rules/space.ts';
+import { fullFrom } from '../../etcd/diagnosis/database-size.ts';
 import { describeMissing, neverStarted } from '../../etcd/find-members.ts';
 import { DrillError } from '../../lib/errors.ts';
 import { factsOf } from './machines.ts';
@@ -43,7 +43,7 @@ export async function whyNotWrite(
   const { state, answering } = await read(members, login);
   const { findings } = diagnose(state, ['active-alarm', 'space']);
   // Also if most of the file is free: the load of a drill may fill that.
-  const isLarge = state.members.some(
+  const isLarge = answeringIn(state).some(
     (member) => member.dbSizeBytes >= fullFrom * (quotaOf(member) ?? Infinity),
   );
   const worst = findings.find(({ severity }) => severity === 'failure' || isLarge);
@@ -63,12 +63,12 @@ export async function requireLinks(
   if (members.length < 2) return undefined;
   const untilMs = performance.now() + reconnectsWithinMs;
   for (;;) {
-    const { state, answering } = await read(members, {});
+    const { state } = await read(members, {}, { listens: true });
     const [refused] = refusedPeers(state);
     if (refused) throw new DrillError(findingText(refused, state.members));
     // Only a link between two followers can be cut while all members look healthy.
     if (members.length < 3) return undefined;
-    const { findings, unseen } = diagnose(await withLinks(state, answering), ['peer-address']);
+    const { findings, unseen } = diagnose(state, ['peer-address']);
     const cut = findings.find(({ severity }) => severity === 'failure');
     if (cut === undefined) return unseen[0]?.what;
     if (performance.now() > untilMs)
@@ -79,11 +79,14 @@ export async function requireLinks(
   }
 }
 
-async function read(members: readonly SurveyedMember[], login: Login) {
-  const { state, answering } = await readCluster(members.map(({ target }) => target));
+async function read(members: readonly SurveyedMember[], login: Login, options?: ReadOptions) {
+  const { state, answering } = await readCluster(
+    members.map(({ target }) => target),
+    options,
+  );
   const withSettings = state.members.map((member) => {
     const invocation = members.find(({ info }) => info.id === member.id)?.invocation;
-    return { ...member, ...(invocation && factsOf(invocation)) };
+    return { ...member, ...(invocation && { machine: { value: factsOf(invocation) } }) };
   });
   return { state: { ...state, ...login, members: withSettings }, answering };
 }

@@ -1,7 +1,7 @@
 import { type Bucket, bucketsBetween, quantile } from '../../lib/histogram.ts';
 import { type Reading, restartedBetween, sumOf } from './read-metrics.ts';
 import type { Activity } from './state.ts';
-import type { TimedRead } from './time-answers.ts';
+import type { TimedRead } from './probes.ts';
 
 /** No network on earth takes longer, there and back. */
 const longestWayMs = 400;
@@ -50,6 +50,8 @@ export function activityBetween(
     .toSorted((a, b) => a - b)
     .slice(0, readsMs.length > 1 ? -1 : 1);
   const answered = ownReads.filter(({ isAnswered }) => isAnswered);
+  const isReadable =
+    ownReads.length > 0 && ownReads.slice(-latestReads).every(({ isAnswered }) => isAnswered);
   const shareOf = (times: readonly number[]): number =>
     Math.min(1, total(times) / (1000 * seconds));
   const slowShareOf = (name: string, leastMs: number): number =>
@@ -93,12 +95,8 @@ export function activityBetween(
     wayMs,
     late: lateAnswers.length / (answersMs.length || 1),
     stalled: shareOf(stallsMs),
-    ...(ownReads.length > 0 && {
-      readsStalled: shareOf(readsMs.filter((ms) => ms >= 1000)),
-      ...(ownReads.slice(-latestReads).every(({ isAnswered }) => isAnswered) && {
-        quorumReadMs: total(latestMs) / latestMs.length,
-      }),
-    }),
+    readsStalled: shareOf(readsMs.filter((ms) => ms >= 1000)),
+    ...(isReadable && { quorumReadMs: total(latestMs) / latestMs.length }),
     roundTripsMs: roundTrips(recent, last),
     defragmentations: grown('etcd_disk_backend_defrag_duration_seconds_count') + defragmenting,
     ...(defragmenting === 0 && {
@@ -119,13 +117,9 @@ export function activityBetween(
     writes: handled('Put') + handled('Txn') + handled('DeleteRange'),
     ...(currentRevision in later && { revisions: grown(currentRevision) }),
     grownBytes: grown('etcd_mvcc_db_total_size_in_use_in_bytes'),
-    ...(grown('etcd_debugging_mvcc_compact_revision') > 0 && { hasCompacted: true }),
+    hasCompacted: grown('etcd_debugging_mvcc_compact_revision') > 0,
     fileGrownBytes: grown('etcd_mvcc_db_total_size_in_bytes'),
-    newWatches: grown('etcd_debugging_mvcc_watcher_total'),
-    memoryGrownBytes: grown('process_resident_memory_bytes'),
     newKeys: grown('etcd_debugging_mvcc_keys_total') / puts,
-    gainedKeys: Math.max(0, grown('etcd_debugging_mvcc_keys_total')),
-    lostKeys: Math.max(0, -grown('etcd_debugging_mvcc_keys_total')),
     newLeases:
       grown('etcd_debugging_lease_granted_total') - grown('etcd_debugging_lease_revoked_total'),
   };

@@ -1,87 +1,69 @@
+// @peculiar/x509 needs it, by its effect alone.
+// oxlint-disable-next-line import/no-unassigned-import
+import 'reflect-metadata';
 import type { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
+import {
+  AuthorityKeyIdentifierExtension,
+  BasicConstraintsExtension,
+  CertificatePolicyExtension,
+  X509Certificate as Decoded,
+} from '@peculiar/x509';
 
-/** What newer releases of Go refuse to parse. */
-export const malformationsOf = (certificate: X509Certificate) => ({
-  ...(certificate.serialNumber.startsWith('-') && { hasNegativeSerial: true }),
-  ...(hasCriticalHint(certificate) && { hasCriticalHint: true }),
-  ...(hasRepeatedPolicy(certificate) && { hasRepeatedPolicy: true }),
-});
+/** Key usage, alternative names, basic constraints, policies and extended key usage. */
+const usuallyCritical = ['2.5.29.15', '2.5.29.17', '2.5.29.19', '2.5.29.32', '2.5.29.37'];
+const nameConstraints = '2.5.29.30';
+const usualSignature = /^(sha(1|256|384|512)WithRSA|ecdsa-with-SHA(1|256|384|512)|ED25519)/i;
 
-/** Node does not decode extensions: these are the identifiers of the three, followed by `critical`. */
-const hasCriticalHint = ({ raw }: X509Certificate): boolean =>
-  /(?:0603551d0e|0603551d23|06082b06010505070101)0101ff/.test(raw.toString('hex'));
-
-/** The value of the extension with this identifier, in hexadecimal. */
-export function extensionOf({ raw }: X509Certificate, identifier: string): Buffer | undefined {
-  // The extensions are the last field of what is signed. Each has its identifier first, and its value last.
-  const [extensions] = partsOf(partsOf(partsOf(partsOf(raw)[0])[0]).at(-1));
-  return partsOf(extensions)
-    .map((extension) => partsOf(extension))
-    .flatMap((fields) =>
-      fields[0]?.toString('hex') === identifier ? partsOf(fields.at(-1)) : [],
-    )[0];
-}
-
-/** The two names as they are encoded, which is how Go compares them. OpenSSL ignores case and the type of a string. */
-export function encodedNames({ raw }: X509Certificate): { issuer: string; subject: string } {
-  const fields = partsOf(partsOf(partsOf(raw)[0])[0]).filter(({ tag }) => tag === sequence);
-  const [, issuer = '', , subject = ''] = fields.map((field) => field.toString('hex'));
-  return { issuer, subject };
-}
-
-const sequence = 0x30;
-
-function hasRepeatedPolicy(certificate: X509Certificate): boolean {
-  const list = extensionOf(certificate, '551d20');
-  const policies = partsOf(list).map((policy) => partsOf(policy)[0]?.toString('hex'));
-  return new Set(policies).size < policies.length;
-}
-
-/** RSA and ECDSA with SHA-1, SHA-256, SHA-384 or SHA-512, and Ed25519. */
-const knownSignatures =
-  /^(?:2a864886f70d0101(?:05|0b|0c|0d)|2b0e03021d|2a8648ce3d04(?:01|030[234])|2b6570)$/;
-const pss = '2a864886f70d01010a';
-/** The hash, the same one for the mask, and a salt of its length. */
-const knownPss = [1, 2, 3].map((nth) => {
-  const hash = `060960864801650304020${nth}(?:0500)?`;
-  return new RegExp(
-    `^a0..30..${hash}a1..30..06092a864886f70d01010830..${hash}a2030201${nth + 1}0$`,
+/** What Go may judge differently than OpenSSL, or than an older Go. */
+export function rareFeatureOf(certificate: X509Certificate): string | undefined {
+  const { signatureAlgorithm = 'unknown' } = certificate;
+  if (!usualSignature.test(signatureAlgorithm))
+    return `a signature of the kind ${signatureAlgorithm}`;
+  const decoded = decode(certificate);
+  if (decoded === undefined) return 'an encoding that drill cannot read';
+  if (decoded.getExtension(nameConstraints)) return 'name constraints';
+  const rare = decoded.extensions.find(
+    ({ critical, type }) => critical && !usuallyCritical.includes(type),
   );
-});
-
-/** Whether Go cannot verify its signature. OpenSSL knows more kinds. */
-export function hasUnknownSignature({ raw }: X509Certificate): boolean {
-  const [, algorithm] = partsOf(partsOf(raw)[0]);
-  const [kind = '', parameters = ''] = partsOf(algorithm).map((part) => part.toString('hex'));
-  return kind === pss
-    ? !knownPss.some((each) => each.test(parameters))
-    : !knownSignatures.test(kind);
+  if (rare) return `the critical extension ${rare.type}`;
+  const policies = decoded.getExtension(CertificatePolicyExtension)?.policies ?? [];
+  return new Set(policies).size < policies.length ? 'the same policy twice' : undefined;
 }
 
-type Element = Buffer & { readonly tag: number };
-
-/** The contents of the DER elements that follow each other in `der`. */
-export function partsOf(der: Buffer = Buffer.alloc(0)): Element[] {
-  const parts: Element[] = [];
-  for (let at = 0; at + 2 <= der.length;) {
-    const [tag, first] = [der.readUInt8(at), der.readUInt8(at + 1)];
-    const start = at + 2 + (first < 0x80 ? 0 : first - 0x80);
-    const length = der.subarray(at + 2, start).reduce((sum, byte) => sum * 256 + byte, 0);
-    at = start + (first < 0x80 ? first : length);
-    parts.push(Object.assign(der.subarray(start, at), { tag }));
+/** Node does not decode extensions. Undefined if the library refuses one, which `rareFeatureOf` reports. */
+function decode({ raw }: X509Certificate): Decoded | undefined {
+  try {
+    const decoded = new Decoded(new Uint8Array(raw));
+    // The library decodes them on first use.
+    return decoded.extensions && decoded;
+  } catch {
+    return undefined;
   }
-  return parts;
+}
+
+/** How many intermediate authorities may follow this certificate; −1 if it may sign nothing. */
+export function pathLengthOf(certificate: X509Certificate): number {
+  const decoded = decode(certificate);
+  // Go accepts a root of version 1, which has no extensions.
+  if (decoded?.extensions.length === 0 && isRoot(certificate)) return Infinity;
+  if (!certificate.ca) return -1;
+  return decoded?.getExtension(BasicConstraintsExtension)?.pathLength ?? Infinity;
+}
+
+/** Go compares the encoded names, while OpenSSL ignores the type of a string. */
+export function namesItsIssuer(certificate: X509Certificate, issuer: X509Certificate): boolean {
+  const [named, own] = [decode(certificate)?.issuerName, decode(issuer)?.subjectName];
+  if (!named || !own) return true; // `rareFeatureOf` reports it
+  return Buffer.from(named.toArrayBuffer()).equals(Buffer.from(own.toArrayBuffer()));
 }
 
 const shortMs = 4 * 86_400_000;
 
 /** Tools such as step-ca issue certificates for a day, and renew them all the time. */
-export function shortLifetimeOf({ validFromDate, validToDate }: X509Certificate): {
-  lifetimeMs?: number;
-} {
+export function shortLifetimeOf({ validFromDate, validToDate }: X509Certificate) {
   const lifetimeMs = validToDate.getTime() - validFromDate.getTime();
-  return lifetimeMs <= shortMs ? { lifetimeMs } : {};
+  return lifetimeMs <= shortMs ? lifetimeMs : undefined;
 }
 
 /** Hand-made certificates may have the same subject, but rarely use the curve that etcd picks. */
@@ -97,10 +79,10 @@ export const isRoot = (certificate: X509Certificate): boolean =>
 export const commonNameOf = (certificate: X509Certificate): string =>
   [certificate.toLegacyObject().subject?.CN ?? []].flat().at(-1) ?? '';
 
-/** The authority key identifier, which Node does not decode, tells authorities with the same name apart. */
-export function issuerOf({ issuer: name, raw }: X509Certificate): { name: string; keyId?: string } {
-  const [, keyId] = /0603551d2304.{6,14}?8014(.{40})/.exec(raw.toString('hex')) ?? [];
-  return { name, ...(keyId && { keyId }) };
+/** The identifier of its key tells authorities with the same name apart. */
+export function issuerOf(certificate: X509Certificate): { name: string; keyId?: string } {
+  const keyId = decode(certificate)?.getExtension(AuthorityKeyIdentifierExtension)?.keyId;
+  return { name: certificate.issuer, ...(keyId && { keyId }) };
 }
 
 /** `serverAuth` and `anyExtendedKeyUsage`. */

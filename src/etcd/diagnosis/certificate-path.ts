@@ -1,6 +1,5 @@
 import type { X509Certificate } from 'node:crypto';
-import { encodedNames, hasUnknownSignature, isRoot } from './certificate-fields.ts';
-import { forbids } from './name-constraints.ts';
+import { isRoot, namesItsIssuer, pathLengthOf } from './certificate-fields.ts';
 
 type Certificates = readonly X509Certificate[];
 
@@ -19,7 +18,7 @@ export function certificatePath(sent: Certificates, trusted: Certificates): Cert
   const isTrusted = ({ raw }: X509Certificate) => trusted.some((each) => each.raw.equals(raw));
   const extend = (path: Certificates): Certificates[] => {
     const last = path.at(-1);
-    if (last === undefined || signs(last, last)) return [path];
+    if (last === undefined || isRoot(last)) return [path];
     const signers = [...trusted, ...(isTrusted(last) ? [] : sent)].filter(
       (each) => signs(each, last) && !path.some(({ raw }) => raw.equals(each.raw)),
     );
@@ -27,9 +26,7 @@ export function certificatePath(sent: Certificates, trusted: Certificates): Cert
   };
   const all = extend(sent.slice(0, 1)).map((path) => {
     const verified = path.slice(0, path.findIndex(isTrusted) + 1 || undefined);
-    const signed = verified.filter((each) => !isTrusted(each) && !isRoot(each));
-    const flaw = signed.some(hasUnknownSignature) ? unknownSignature : flawOf(verified);
-    return { path, verified, isSigned: path.some(isTrusted), flaw };
+    return { path, verified, isSigned: path.some(isTrusted), flaw: flawOf(verified) };
   });
   const bestAt = (atMs: number) =>
     all.reduce((best, each) => (compare(each, best, atMs) > 0 ? each : best));
@@ -40,36 +37,16 @@ export function certificatePath(sent: Certificates, trusted: Certificates): Cert
 
 /** Tools give all their authorities the same name. */
 const signs = ({ subject, publicKey }: X509Certificate, signed: X509Certificate): boolean =>
-  folded(subject) === folded(signed.issuer) && signed.verify(publicKey);
-
-/** As OpenSSL compares names. `flawOf` tells if Go sees a difference. */
-const folded = (name: string | undefined = ''): string => name.toLowerCase().replace(/\\?\s+/g, '');
-
-const unknownSignature =
-  'relies on a kind of signature that Go does not know, such as SHA-224, SHA-3, or RSA-PSS with a salt of another length than its hash';
+  subject === signed.issuer && signed.verify(publicKey);
 
 function flawOf(path: Certificates): string | undefined {
-  const signers = path.slice(1);
-  const names = path.map(encodedNames);
-  if (names.slice(1).some(({ subject }, below) => subject !== names[below]?.issuer))
+  if (path.some((each, at) => at + 1 < path.length && !namesItsIssuer(each, path[at + 1] ?? each)))
     return 'has an authority whose name is encoded differently in its own certificate, as after a renewal with another tool';
-  if (signers.some((each) => !each.ca && !(each === signers.at(-1) && isVersion1(each))))
-    return 'is signed by a certificate without `CA:TRUE` or `keyCertSign`';
-  if (path.some((each, at) => path.slice(0, at).some((below) => forbids(each, below))))
-    return 'has a name or address that the name constraints of its authority forbid';
-  return signers.some((each, below) => below > pathLengthOf(each))
+  const allowed = path.slice(1).map(pathLengthOf);
+  if (allowed.includes(-1)) return 'is signed by a certificate without `CA:TRUE` or `keyCertSign`';
+  return allowed.some((most, below) => below > most)
     ? 'has more intermediate authorities than the `pathlen` of an authority allows'
     : undefined;
-}
-
-/** Go accepts a root of version 1, which has no extensions, and the serial number as its first field. */
-const isVersion1 = (certificate: X509Certificate): boolean =>
-  /^(?:30(?:81..|82....|[0-7].)){2}02/.test(certificate.raw.toString('hex'));
-
-/** Node does not decode the basic constraints. */
-function pathLengthOf({ raw }: X509Certificate): number {
-  const [, length] = /0603551d13(?:0101..)?040830060101ff0201(..)/.exec(raw.toString('hex')) ?? [];
-  return length === undefined ? Infinity : Number.parseInt(length, 16);
 }
 
 const compare = (a: CertificatePath, b: CertificatePath, atMs: number): number =>

@@ -64,28 +64,25 @@ const isKubernetesKey = (key: string, root = '/registry/'): boolean =>
   key.startsWith(root) &&
   /^([^/]+\.k8s\.io|masterleases|events|leases|pods)\//.test(key.slice(root.length));
 
-export const hasKubernetesKeys = (prefixes: ClusterState['prefixes'] = []): boolean =>
-  prefixes.some(({ prefix }) => isKubernetesKey(prefix));
+export const hasKubernetesKeys = ({ prefixes }: Pick<ClusterState, 'prefixes'>): boolean =>
+  prefixes.value?.some(({ prefix }) => isKubernetesKey(prefix)) === true;
 
 /** Undefined if no Kubernetes is known to use the cluster. */
-export function distributionOf({
-  members,
-  listed,
-  prefixes,
-  hasAuth,
-}: Pick<ClusterState, 'members' | 'listed' | 'prefixes' | 'hasAuth'>): Distribution | undefined {
-  if (prefixes?.some(({ prefix }) => isKubernetesKey(prefix, '/kubernetes.io/'))) return openShift;
-  const isKubernetes = hasKubernetesKeys(prefixes);
+export function distributionOf(state: ClusterState): Distribution | undefined {
+  const prefixes = state.prefixes.value?.map(({ prefix }) => prefix);
+  if (prefixes?.some((prefix) => isKubernetesKey(prefix, '/kubernetes.io/'))) return openShift;
+  const isKubernetes = hasKubernetesKeys(state);
   // k3s and RKE2 name members after their hosts, with a suffix. Elsewhere, it may be a date.
-  const names = (listed ?? members).map(({ name }) => name);
-  const hasSuffix = names.some((name) => /-(?!20\d{6})[0-9a-f]{8}$/.test(name));
+  const hasSuffix = state.listed.some(({ name }) => /-(?!20\d{6})[0-9a-f]{8}$/.test(name));
   // They keep their certificates below `/bootstrap/`, and have no users.
   const fitsRancher = prefixes
-    ? isKubernetes && prefixes.some(({ prefix }) => prefix.startsWith('/bootstrap/'))
-    : hasAuth !== true;
+    ? isKubernetes && prefixes.some((prefix) => prefix.startsWith('/bootstrap/'))
+    : state.hasAuth !== true;
   if (hasSuffix && fitsRancher) return rancher;
   return isKubernetes ? other : undefined;
 }
+
+export const isRancher = (state: ClusterState): boolean => distributionOf(state) === rancher;
 
 export const howToRaiseQuota = (state: ClusterState): string =>
   distributionOf(state)?.raiseQuota ?? raiseQuota;

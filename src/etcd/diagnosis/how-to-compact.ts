@@ -1,10 +1,9 @@
 import { sentenceCase } from '../../lib/format.ts';
+import { estimatedBytes, growthOf } from './database-size.ts';
 import { inConfigFile } from './distribution.ts';
-import { apiServersCompact, kubernetesSeconds, lastCompaction } from './retention.ts';
 import { quotaOf } from './member-quota.ts';
-import { estimatedBytes } from './rules/space.ts';
+import { compactorOf, lastCompaction, turnSeconds } from './retention.ts';
 import type { ClusterState } from './state.ts';
-import { usualGrowth } from './usual-growth.ts';
 
 /** etcd compacts once per retention, so it keeps up to twice as much. */
 const keptRetentions = 2;
@@ -14,29 +13,23 @@ const leastSeconds = 10;
 
 /** A sentence without its end. */
 export function howToCompact(state: ClusterState): string {
-  if (!apiServersCompact(state)) return sentenceCase(startCompacting(state));
-  const { compactedAtMs, quietMs = Infinity } = lastCompaction(state) ?? {};
-  const isOnSchedule = compactedAtMs && quietMs / 1000 < 2 * kubernetesSeconds;
-  return isOnSchedule
+  if (compactorOf(state).by !== 'api-servers') return sentenceCase(startCompacting(state));
+  const { hasRun, quietSeconds = Infinity } = lastCompaction(state) ?? {};
+  return hasRun && quietSeconds < 2 * turnSeconds
     ? 'Find the client that writes so much, or shorten `--etcd-compaction-interval` of the API servers'
     : `Find out why the API servers do not compact, as they do every 5 minutes unless \`--etcd-compaction-interval\` is 0${state.hasAuth === true ? ', or their user lacks the role `root`' : ''}`;
 }
 
 export const startCompacting = (state: ClusterState): string =>
-  `start all members with ${compactingFlags(state)} ${inConfigFile}`;
+  `start all members with \`--auto-compaction-mode periodic --auto-compaction-retention ${safeRetention(state)}\` ${inConfigFile}`;
 
-/**
- * The flags for compactions that make room before the database is full. With the mode `revision`, etcd reads a time as a
- * huge number of revisions.
- */
-function compactingFlags(state: ClusterState): string {
-  const { members } = state;
-  const current = estimatedBytes(state) ?? 0;
-  const quotaBytes = Math.min(...members.map((member) => quotaOf(member) ?? Infinity));
-  const { perSecond } = usualGrowth(state);
-  const secondsToFill = perSecond > 0 ? (quotaBytes - current) / perSecond : Infinity;
+/** One with which compactions make room before the database is full. */
+function safeRetention(state: ClusterState): string {
+  const quotaBytes = Math.min(...state.members.map((member) => quotaOf(member) ?? Infinity));
+  const { perSecond } = growthOf(state);
+  const roomBytes = quotaBytes - (estimatedBytes(state) ?? 0);
+  const secondsToFill = perSecond > 0 ? roomBytes / perSecond : Infinity;
   const seconds = Math.max(leastSeconds, Math.floor((reserve * secondsToFill) / keptRetentions));
-  const retention =
-    seconds < 60 ? `${seconds}s` : seconds < 3600 ? `${Math.floor(seconds / 60)}m` : '1h';
-  return `\`--auto-compaction-mode periodic --auto-compaction-retention ${retention}\``;
+  if (seconds >= 3600) return '1h';
+  return seconds < 60 ? `${seconds}s` : `${Math.floor(seconds / 60)}m`;
 }

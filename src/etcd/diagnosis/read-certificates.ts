@@ -5,206 +5,152 @@ import { certificatesIn, isForServersOnly } from '../explain-silence.ts';
 import { endpointOf, isOwnAddress, isWildcard } from '../endpoint.ts';
 import {
   commonNameOf,
-  encodedNames,
-  hasUnknownSignature,
   isAutomatic,
   isFor,
   isForClientsOnly,
   isRoot,
   issuerOf,
-  malformationsOf,
+  rareFeatureOf,
   shortLifetimeOf,
 } from './certificate-fields.ts';
-import { certificatePath } from './certificate-path.ts';
-import { readAuthorities } from './read-authorities.ts';
-import { answersWithinMs, shownBy, unreached } from './shown-chain.ts';
-import type { ClusterState } from './state.ts';
+import { type CertificatePath, certificatePath } from './certificate-path.ts';
+import { type Shown, shownBy, unreached } from './shown-chain.ts';
+import type { Certificate } from './state.ts';
 
-/** Bundles keep authorities that expired long ago. Whoever depended on one has noticed by then. */
-const forgottenAfterMs = 14 * 86_400_000;
+type Certificates = readonly X509Certificate[];
 
-/** How the names of the certificates of authorities end. */
-export const ofAuthority = 'authority';
+/** What a port shows, or what drill connects with. */
+interface Chain extends Shown {
+  readonly role: 'server' | 'peer' | 'client';
+  readonly member?: string;
+  readonly peerUrls?: readonly string[];
+}
+type Traced = Chain & CertificatePath;
 
-/** The certificate that drill connects with. */
-export const clientCertificate = 'the client certificate';
-
-export const serverCertificateOf = (name: string): string => `the certificate of ${name}`;
-
-export const peerCertificateOf = (name: string): string => `the peer certificate of ${name}`;
-
-/** The certificates of members and clients, and when they end. */
+/** The certificates of the members and of drill's client, and of the authorities behind them. */
 export async function readCertificates(
   targets: readonly EtcdTarget[],
   listed: readonly MemberInfo[] = [],
-): Promise<NonNullable<ClusterState['certificates']>> {
-  const given = (file: 'cert' | 'ca'): X509Certificate[][] =>
+): Promise<Certificate[]> {
+  const given = (file: 'cert' | 'ca'): Certificates[] =>
     [...new Set(targets.flatMap(({ tls }) => tls?.[file]?.toString() ?? []))].map(certificatesIn);
-  const ports = [
-    ...targets.flatMap((target) => {
-      const whose = serverCertificateOf(target.member);
-      if (target.tls !== undefined) return { ...target, whose };
-      // Operators often use a plain port, and applications the announced one.
-      const { clientUrls = [] } = listed.find(({ name }) => name === target.member) ?? {};
-      const url = clientUrls.find((each) => each.startsWith('https:'));
-      if (url === undefined) return [];
-      const { address } = endpointOf(url, 'https');
-      return { address: leadsElsewhere(address, target) ? undefined : address, tls: {}, whose };
-    }),
-    // It may be another one, and without it a member loses the others.
-    ...listed.flatMap(({ id, name, peerUrls }) => {
-      const url = peerUrls.find((each) => each.startsWith('https:'));
-      return url
-        ? { address: new URL(url).host, tls: {}, whose: peerCertificateOf(name || id) }
-        : [];
-    }),
-  ];
-  const answers = new Map(
-    await Promise.all(
-      ports.map(
-        async ({ whose, address, ...port }) =>
-          [whose, address === undefined ? unreached : await shownBy({ ...port, address })] as const,
-      ),
-    ),
-  );
-  const shown = [...answers].map(([whose, { chain }]) => [whose, chain] as const);
-  const own = given('cert').map((chain) => [clientCertificate, chain] as const);
+  const shown = await Promise.all([
+    ...targets.map((target) => serverChain(target, listed)),
+    ...listed.map(peerChain),
+  ]);
+  const own = given('cert').map((chain): Chain => ({ role: 'client', chain, isUnusable: false }));
   const trusted = given('ca').flat();
-  const paths = [...shown, ...own].map(([whose, chain]) => ({
-    whose,
-    ...certificatePath(chain, trusted),
+  const traced = [...shown.filter((each) => each !== undefined), ...own].map((each) => ({
+    ...each,
+    ...certificatePath(each.chain, trusted),
   }));
-  const isTrusted = ({ fingerprint256 }: X509Certificate): boolean =>
-    trusted.some((each) => each.fingerprint256 === fingerprint256);
-  // During a rotation, the file also contains a CA that signed no certificate in use.
-  const used = trusted.filter((each) =>
-    paths.some(({ path }) => path.some(({ raw }) => raw.equals(each.raw))),
-  );
-  const isRenewed = (old: X509Certificate): boolean =>
-    trusted.some(
-      (each) =>
-        encodedNames(each).subject === encodedNames(old).subject &&
-        each.publicKey.equals(old.publicKey) &&
-        (each.ca || !old.ca) &&
-        each.validToDate > old.validToDate &&
-        each.validFromDate.getTime() <= Math.max(Date.now(), old.validToDate.getTime()),
-    );
-  const isUnseen = used.length === 0 && shown.every(([, chain]) => chain.length === 0);
-  const authorities = (isUnseen ? trusted.filter((each) => !isRenewed(each)) : used).map(
-    (each) => [`the certificate of the ${ofAuthority}`, each] as const,
-  );
-  const unused = trusted.filter((each) => authorities.every(([, one]) => one !== each));
-  const [unusedEndsAt] = unused
-    .filter(
-      (each) => !isRenewed(each) && each.validToDate.getTime() > Date.now() - forgottenAfterMs,
-    )
-    .map(({ validToDate }) => validToDate.toISOString())
-    .toSorted();
-  // Members and clients send them along with their own.
-  const sentAlong = paths.flatMap(({ path }) => path.slice(1));
-  // Members may trust only the root, and not the renewed intermediate that drill was given.
-  const outdated = shown
-    .flatMap(([, chain]) => certificatePath(chain, trusted.filter(isRoot)).path.slice(1))
-    .filter((each) => !isRoot(each) && isRenewed(each));
-  const ofMembers = paths.flatMap(({ whose, path }) => (whose === clientCertificate ? [] : path));
-  const ofPeers = paths.flatMap(({ whose, path }) =>
-    whose.startsWith(peerCertificateOf('')) ? path : [],
-  );
-  const nameInChain = (each: X509Certificate): string =>
-    [...ofMembers, ...outdated].some(({ raw }) => raw.equals(each.raw))
-      ? `the certificate of ${isRoot(each) ? 'a root' : 'an intermediate'} ${ofAuthority}`
-      : `${clientCertificate}'s ${isRoot(each) ? 'root' : 'issuer'}`;
-  const intermediate = new Map(
-    [...sentAlong, ...outdated]
-      .filter((each) => !isTrusted(each))
-      .map((each) => [each.fingerprint256, [nameInChain(each), each] as const]),
-  );
-  // Nobody verifies the signature of a root.
-  const hasSha1 = (each: X509Certificate): boolean =>
-    /sha1/i.test(each.signatureAlgorithm ?? '') && !isTrusted(each) && !isRoot(each);
-  const peers = ports.flatMap(({ whose, address }) => {
-    const { chain = [] } = answers.get(whose) ?? {};
-    const isPeer = whose.startsWith(peerCertificateOf(''));
-    return isPeer && address && chain.length > 0 ? { whose, address, chain } : [];
-  });
-  const rotating = await inRotation(peers);
-  // Other connections of drill have verified the chain.
-  const unverified = targets.filter(({ tls }) => !tls || tls.rejectUnauthorized === false);
-  const hidesRoot = (whose: string): boolean =>
-    unverified.some(({ member }) => whose === serverCertificateOf(member)) &&
-    !answers.get(whose)?.chain.some(isRoot);
-  const leaves = paths.map(({ whose, path, ...found }) => [whose, path[0], found] as const);
-  return [...leaves, ...intermediate.values(), ...authorities].map(
-    ([whose, certificate, found]) => {
-      const { verified = [], isSigned, flaw } = found ?? {};
-      const peer = listed.find(({ id, name }) => whose === peerCertificateOf(name || id));
-      if (certificate === undefined)
-        return { whose, ...(answers.get(whose)?.isUnusable && { isUnusable: true }) };
-      const ending = {
-        whose,
-        endsAt: certificate.validToDate.toISOString(),
-        ...malformationsOf(certificate),
-        ...(isTrusted(certificate) && unusedEndsAt && { unusedEndsAt }),
-        ...(isTrusted(certificate) &&
-          unused.some(isMalformed) && { hasNegativeSerialInFile: true }),
-      };
-      if (isAutomatic(certificate) && !isTrusted(certificate))
-        return { ...ending, isAutomatic: true };
-      const sent = [certificate, ...verified.filter((each) => !isTrusted(each) && !isRoot(each))];
-      const beginsAtMs = Math.max(...sent.map(({ validFromDate }) => validFromDate.getTime()));
-      // Members read a renewed chain for each connection, but their authorities only when they start.
-      const isReloaded = found !== undefined || (!isTrusted(certificate) && !isRoot(certificate));
-      return {
-        ...ending,
-        ...(isReloaded && shortLifetimeOf(certificate)),
-        ...(!found &&
-          (isRoot(certificate) || isRenewed(certificate)) &&
-          !isTrusted(certificate) && { isCopy: true }),
-        ...(!found &&
-          ofPeers.some(({ raw }) => raw.equals(certificate.raw)) && { isOfPeers: true }),
-        ...((peer || isTrusted(certificate) || (found && beginsAtMs > Date.now())) && {
-          beginsAt: new Date(beginsAtMs).toISOString(),
-        }),
-        ...(peer && trusted.length > 0 && { isSigned }),
-        ...((whose === clientCertificate || hidesRoot(whose)) && !isSigned && { isSigned: false }),
-        ...(flaw && (peer || isSigned || hasUnknownSignature(certificate)) && { chainFlaw: flaw }),
-        ...(peer && {
-          commonName: commonNameOf(certificate),
-          issuers: answers.get(whose)?.chain.map(issuerOf),
-        }),
-        ...(peer && rotating && { isInRotation: rotating.includes(whose) }),
-        ...(peer && namesOfOthers(certificate, peer)),
-        ...(verified.some(hasSha1) && { hasSha1: true }),
-        ...(peer && verified.some(isForServersOnly) && { isForServersOnly: true }),
-        ...(whose !== clientCertificate &&
-          verified.some(isForClientsOnly) && { isForClientsOnly: true }),
-      };
-    },
-  );
+  return [...traced.map((each) => leafOf(each, trusted)), ...authoritiesOf(traced, trusted)];
 }
 
-/** The peer certificates whose authority every member trusts, if they come from several, and every member lists its authorities. */
-async function inRotation(
-  peers: readonly { whose: string; address: string; chain: readonly X509Certificate[] }[],
-): Promise<string[] | undefined> {
-  const tops = peers.flatMap(({ chain }) => chain.slice(-1).map(issuerOf));
-  const count = new Set(tops.map(({ name, keyId }) => `${name} ${keyId}`)).size;
-  if (count < 2) return undefined;
-  const lists = await Promise.all(
-    peers.map(({ address }) => readAuthorities(address, answersWithinMs)),
-  );
-  if (lists.some((names) => names.length === 0)) return undefined;
-  const leadsTo = (name: Buffer) => (peer: (typeof peers)[number]) =>
-    peer.chain.some(({ raw }) => raw.includes(name));
-  // Tools give all their authorities the same name, so a member must list as many as are in use.
-  const trustsAll = (names: readonly Buffer[]): boolean =>
-    names.filter((name) => peers.some(leadsTo(name))).length >= count;
-  return peers
-    .filter((peer) =>
-      lists.every((names) => trustsAll(names) && names.some((name) => leadsTo(name)(peer))),
-    )
-    .map(({ whose }) => whose);
+async function serverChain(
+  target: EtcdTarget,
+  listed: readonly MemberInfo[],
+): Promise<Chain | undefined> {
+  const port = { role: 'server', member: target.member } as const;
+  if (target.tls !== undefined) return { ...port, ...(await shownBy(target)) };
+  // Operators often use a plain port, and applications the announced one.
+  const url = listed.find(({ name }) => name === target.member)?.clientUrls.find(isSecure);
+  if (url === undefined) return undefined;
+  const { address } = endpointOf(url, 'https');
+  return { ...port, ...(leadsElsewhere(address, target) ? unreached : await shownBy({ address })) };
 }
+
+async function peerChain({ id, name, peerUrls }: MemberInfo): Promise<Chain | undefined> {
+  const url = peerUrls.find(isSecure);
+  if (url === undefined) return undefined;
+  const shown = await shownBy({ address: new URL(url).host });
+  return { role: 'peer', member: name || id, peerUrls, ...shown };
+}
+
+const isSecure = (url: string): boolean => url.startsWith('https:');
+
+function leafOf(traced: Traced, trusted: Certificates): Certificate {
+  const { role, member, chain, verified, isSigned, flaw, isUnusable, peerUrls } = traced;
+  const [own] = chain;
+  if (own === undefined) return { role, member, isUnusable };
+  const known = { role, member, ...datesOf(own) };
+  if (isAutomatic(own) && !isAmong(trusted, own)) return { ...known, isAutomatic: true };
+  // Nobody verifies the signature of a root.
+  const signed = verified.filter((each) => !isAmong(trusted, each) && !isRoot(each));
+  const beginsAtMs = Math.max(...[own, ...signed].map((each) => each.validFromDate.getTime()));
+  return {
+    ...known,
+    beginsAt: new Date(beginsAtMs).toISOString(),
+    lifetimeMs: shortLifetimeOf(own),
+    isSigned: trusted.length > 0 ? isSigned : undefined,
+    isForServersOnly: verified.some(isForServersOnly),
+    isForClientsOnly: verified.some(isForClientsOnly),
+    hasSha1: signed.some(({ signatureAlgorithm = '' }) => /sha1/i.test(signatureAlgorithm)),
+    chainFlaw: flaw,
+    rareFeature: verified.map(rareFeatureOf).find(Boolean),
+    ...(peerUrls && {
+      commonName: commonNameOf(own),
+      issuers: chain.map(issuerOf),
+      onlyFor: namesOfOthers(own, peerUrls),
+    }),
+  };
+}
+
+const datesOf = ({ validFromDate, validToDate, serialNumber }: X509Certificate) => ({
+  beginsAt: validFromDate.toISOString(),
+  endsAt: validToDate.toISOString(),
+  hasNegativeSerial: serialNumber.startsWith('-'),
+});
+
+/** Other members verify the host in a URL, and try the next URL if that fails. */
+function namesOfOthers(certificate: X509Certificate, urls: readonly string[]): string | undefined {
+  if (urls.some((url) => isFor(certificate, url))) return undefined;
+  return certificate.subjectAltName ?? 'a common name, which Go ignores';
+}
+
+/** Those in `--cacert`, and those that come with a chain, each once. */
+function authoritiesOf(traced: readonly Traced[], trusted: Certificates): Certificate[] {
+  // Members may trust only the root, and not the renewed intermediate authority that drill was given.
+  const outdated = traced
+    .flatMap(({ chain }) => chain.slice(1))
+    .filter((each) => !isRoot(each) && !isAmong(trusted, each) && wasRenewed(each, trusted));
+  const all = [...traced.flatMap(({ path }) => path.slice(1)), ...outdated, ...trusted];
+  const distinct = new Map(all.map((each) => [each.fingerprint256, each]));
+  return [...distinct.values()].flatMap((authority) => {
+    const users = traced.filter(({ path }) => isAmong(path, authority)).map(({ role }) => role);
+    const isOutdated = isAmong(outdated, authority);
+    if (users.length === 0 && !isOutdated && wasRenewed(authority, trusted)) return [];
+    const role = isOutdated ? 'copy' : roleOf(authority, users, trusted);
+    // Members read a renewed chain for each connection, but their authorities only when they start.
+    const isReloaded = !isAmong(trusted, authority) && !isRoot(authority);
+    return {
+      role,
+      ...datesOf(authority),
+      isOfPeers: users.includes('peer'),
+      lifetimeMs: isReloaded ? shortLifetimeOf(authority) : undefined,
+      rareFeature: users.length === 0 ? rareFeatureOf(authority) : undefined,
+    };
+  });
+}
+
+function roleOf(
+  authority: X509Certificate,
+  users: readonly Chain['role'][],
+  trusted: Certificates,
+): Certificate['role'] {
+  if (isAmong(trusted, authority)) return users.length > 0 ? 'authority' : 'spare-authority';
+  if (isRoot(authority)) return 'copy';
+  return users.every((role) => role === 'client') ? 'client-issuer' : 'intermediate';
+}
+
+const wasRenewed = (old: X509Certificate, trusted: Certificates): boolean =>
+  trusted.some(
+    ({ subject, publicKey, validToDate }) =>
+      subject === old.subject && publicKey.equals(old.publicKey) && validToDate > old.validToDate,
+  );
+
+const isAmong = (all: Certificates, { fingerprint256 }: X509Certificate): boolean =>
+  all.some((each) => each.fingerprint256 === fingerprint256);
 
 /** The address that a member announces, if drill reached it at another one and its certificate is not for this one. */
 export async function refusedAt(
@@ -228,16 +174,3 @@ export async function refusedAt(
 /** Whether an announced address leads to this machine, although the member runs on another one. */
 const leadsElsewhere = (announced: string, { address }: EtcdTarget): boolean =>
   isOwnAddress(announced) && !isOwnAddress(address);
-
-/** Other members verify the host in a URL, and try the next URL if that fails. */
-function namesOfOthers(
-  certificate: X509Certificate,
-  { peerUrls }: MemberInfo,
-): { readonly onlyFor?: string } {
-  return peerUrls.some((url) => isFor(certificate, url))
-    ? {}
-    : { onlyFor: certificate.subjectAltName ?? 'a common name, which Go ignores' };
-}
-
-const isMalformed = (each: X509Certificate): boolean =>
-  Object.keys(malformationsOf(each)).length > 0;

@@ -1,293 +1,250 @@
-import { DrillError, messageOf } from '../../lib/errors.ts';
+import { setTimeout as pause } from 'node:timers/promises';
+import { DrillError } from '../../lib/errors.ts';
 import { openAdmin } from '../admin.ts';
 import { BrokenCluster } from '../broken-cluster.ts';
-import { nameEach, type Silence } from '../explain-silence.ts';
 import { type EtcdTarget, openClient } from '../client.ts';
-import { announcesItself } from '../endpoint.ts';
-import {
-  describeMissing,
-  type FoundMember,
-  mayHaveData,
-  nameOf,
-  neverJoined,
-  neverStarted,
-} from '../find-members.ts';
+import { neverStarted } from '../find-members.ts';
 import { requireSameMembers } from '../same-members.ts';
-import { findStale, ifStale, looksStale } from '../stale-entries.ts';
-import { hashInTurn } from '../hash-in-turn.ts';
-import { answersWithinMs } from '../locate-member.ts';
-import type { MemberInfo } from '../admin-answers.ts';
-import { withFirstWatch } from './both-watches.ts';
-import { compareHashes } from './compare-hashes.ts';
-import { compareUsersAndLeases, findDifferences } from './find-differences.ts';
-import { findNamedCluster } from './find-named-cluster.ts';
-import { forgottenLearners } from './forgotten-learners.ts';
-import { lastLook, withHeard, withLateEnds } from './last-look.ts';
-import type { FindMachine } from './machine.ts';
+import {
+  agrees,
+  compareHashes,
+  compareRevisions,
+  compareUsersAndLeases,
+  whyNotToHash,
+} from './compare-data.ts';
+import { findOtherList, findRoster, type Roster, type Seat } from './find-roster.ts';
+import type { FindMachine, Machine } from './machine.ts';
+import { answering, hasAlarm, healthy, isVoter, silent } from './members.ts';
+import { awakeClock } from './probes.ts';
 import { askAsStranger, askForAccess, askV2Api } from './read-access.ts';
 import { readCertificates, refusedAt } from './read-certificates.ts';
 import { readCommandLine } from './read-command-line.ts';
-import { readMetrics } from './read-metrics.ts';
-import { heldStatus, readState, type Unreported } from './read-state.ts';
-import type { ClusterState } from './state.ts';
+import { readTraffic } from './read-links.ts';
+import { type Look, lookAt } from './read-state.ts';
+import { compactedTo } from './retention.ts';
 import { revisionToCompact } from './revision-to-compact.ts';
-import { watchMember, withoutFalseElections, withoutFalseRestarts } from './watch.ts';
+import { because, seenOr } from './seen.ts';
+import type { ClusterState, MemberState } from './state.ts';
+import { machine as machineFacts } from './state/member.ts';
+import { glanceAt, watchMember } from './watch.ts';
 
-const unreported: Unreported = {
-  oldEntriesUpTo: 'unknown',
-  wasLearner: () => 'unknown',
-  snapshotIndex: () => 'unknown',
-};
+/** etcd closes its client port first, and waits 7 s for open watches before it leaves Raft. */
+const stopsWithinMs = 8000;
 
 export interface ReadOptions {
   /** How long to watch what the members do. */
   readonly watchMs?: number;
+  /** Without a watch: whether followers count each other's heartbeats, which takes 5 to 15 s. */
+  readonly listens?: boolean;
   /** Whether members also hash their data, which delays their writes for a moment. */
   readonly comparesValues?: boolean;
   readonly machineOf?: FindMachine;
 }
 
-/** Reads the state of the cluster behind the named addresses, and returns the members that answer, and a voter among them. */
+export interface ReadCluster {
+  readonly state: ClusterState;
+  /** The members that answered, and a voter among them. */
+  readonly answering: readonly EtcdTarget[];
+  readonly voter: EtcdTarget | undefined;
+}
+
+/** Reads the state of the cluster behind the named addresses. */
 export async function readCluster(
   named: readonly EtcdTarget[],
-  { watchMs = 0, comparesValues = false, machineOf = async () => undefined }: ReadOptions = {},
-  mayRepeat = true,
-): Promise<{
-  readonly state: ClusterState;
-  readonly voter: EtcdTarget | undefined;
-  readonly answering: readonly EtcdTarget[];
-}> {
-  const cluster = await findNamedCluster(named);
-  const { members, missing, strangers, behind, apart, listed: told } = cluster;
-  const forgotten = await forgottenLearners(members);
-  const listed = told.map((info) =>
-    forgotten.includes(info.id) ? { ...info, isLearner: true } : info,
+  options: ReadOptions = {},
+  whyUnwatched = because.noWatch,
+): Promise<ReadCluster> {
+  const roster = await findRoster(named);
+  const { watchMs = 0, comparesValues = false } = options;
+  const [access, certificates, observed] = await Promise.all([
+    readAccess(roster),
+    readCertificates(
+      roster.seats.map(({ target }) => target),
+      // Rules find them by the names of their members, which are addresses where names are equal.
+      roster.seats
+        .filter(({ info }) => !neverStarted(info))
+        .map(({ info, target }) => ({ ...info, name: target.member })),
+    ),
+    observe(roster, options, whyUnwatched),
+  ]);
+  // Otherwise a member that was removed meanwhile would count as down.
+  const witness = watchMs > 0 && (await findOtherList(roster));
+  if (witness) {
+    const changed = 'the member list changed during the watch. Run again';
+    return await readCluster([...named, witness], { ...options, watchMs: 0 }, changed);
+  }
+  const steady = healthy(observed).map(({ id }) => id);
+  await requireSameMembers(roster.found.filter(({ info }) => steady.includes(info.id)));
+  const members = await withData(observed, roster, comparesValues);
+  const voter = roster.found.find(({ info }) => !info.isLearner)?.target;
+  const revisions = { newest: observed.revision, compacted: compactedTo(observed) };
+  const newestWrites = seenOr(
+    voter && (await revisionToCompact(voter, revisions)),
+    'no voter lets this user watch all keys',
   );
-  const unknown = missing.filter(({ silence }) => silence === undefined);
-  const absent = unknown.map(({ info }) => info);
-  const stale = findStale(
-    absent,
-    members.map(({ info }) => info),
-  );
-  if (stale) throw stale;
-  if (absent.length > 0) throw cannotFind(absent);
-  if (members.length === 0) throw cannotReach(missing.flatMap(({ silence }) => silence ?? []));
-  const silent = missing.flatMap(({ info, silence }) =>
-    silence
-      ? {
-          info,
-          target: {
-            ...silence.target,
-            member: nameOf(info, listed, silence.target.address),
-          },
-        }
-      : [],
-  );
-  const all = [...members, ...silent].toSorted((a, b) =>
-    a.target.member.localeCompare(b.target.member),
-  );
-  const targets = all.map(({ target }) => target);
-  const voters = members.flatMap(({ info, target }) => (info.isLearner ? [] : target));
-  const [voter] = voters;
-  await using machines = new AsyncDisposableStack();
-  const awaited = new Set<EtcdTarget>();
-  const watch = async (target: EtcdTarget) => {
-    const found = members.find(({ name }) => name === target.member);
-    const read = found && (await machineOf(target.address, found.info));
-    const machine = read === 'unread' ? undefined : read;
-    if (machine) machines.use(machine);
-    const { silence } =
-      missing.find((each) => each.silence?.target.address === target.address) ?? {};
-    const seen = await watchMember(target, watchMs, machine, awaited, silence?.hungSinceMs);
-    if (!found) return seen;
-    return {
-      ...seen,
-      ...(read === 'unread' && { hasUnreadMachine: true }),
-      ...(await refusedAt(target, found.info)),
-      ...(await readCommandLine(target, machine?.keyTypes !== undefined)),
-    };
+  return {
+    state: { ...observed, ...access, members, newestWrites, certificates: { value: certificates } },
+    answering: roster.found.map(({ target }) => target),
+    voter,
   };
-  const clusterId = members[0]?.status.clusterId;
-  const clients = targets.map((target) => openClient(target));
-  try {
-    const look = (): Promise<ClusterState> =>
-      readState(
-        clients.map((client) => {
-          // A firewall may let open connections go on, and refuse new ones.
-          client.connection.retire();
-          const { member: name, ...rest } = client.target;
-          const isSplitOff = apart.some(({ target }) => target.address === rest.address);
-          return { ...rest, name, clusterId, isSplitOff, admin: openAdmin(client) };
-        }),
-        unreported,
-      );
-    const [first, certificates, access, admitted, seen, readings] = await Promise.all([
-      look(),
-      readCertificates(
-        targets,
-        // Rules find them by the names of their members, which are addresses where names are equal.
-        all
-          .filter(({ info }) => !neverStarted(info))
-          .map(({ info, target }) => ({ ...info, name: target.member })),
-      ),
-      // A learner does not say it, and a member without a leader only times out.
-      askForAccess(
-        members.flatMap(({ info, status, target }) =>
-          target === voter || (!info.isLearner && status.leader) ? target : [],
-        ),
-      ),
-      askAsStranger(members.map(({ target }) => target)),
-      Promise.all(targets.map(watch)),
-      Promise.all(watchMs > 0 ? targets.map(readMetrics) : []),
-    ]);
-    // Otherwise a member that was removed meanwhile would count as down.
-    const witness = watchMs > 0 && (await withOtherMembers(voters, told));
-    if (witness) {
-      const options = { machineOf, comparesValues, watchMs: mayRepeat ? watchMs : 0 };
-      const firstWatch = {
-        voters: listed.filter(({ isLearner }) => !isLearner).length,
-        untilMs: Math.round(performance.now()),
-      };
-      const again = await readCluster([...named, witness], options, false);
-      const later = all.map(
-        ({ info }) => again.state.members.find(({ id }) => id === info.id) ?? {},
-      );
-      const earlier = withoutFalseRestarts(seen, first.members, later);
-      // A restore gives the members new ids.
-      const isRestored = again.state.clusterId !== clusterId;
-      const kept = again.state.members.map((member) => {
-        const index = all.findIndex(({ info, target }) =>
-          isRestored ? target.member === member.name : info.id === member.id && !neverStarted(info),
-        );
-        return withFirstWatch(member, earlier[index]);
-      });
-      return { ...again, state: { ...again.state, members: kept, firstWatch } };
-    }
-    // A member that only restarted is back by now, and another one may have failed.
-    const { state, heard } = await (watchMs > 0
-      ? lastLook(targets, first, look)
-      : withHeard(targets, first));
-    refuseSwapped(state, all);
-    await requireSameMembers(
-      members.filter(({ info }) =>
-        state.members.some((now) => now.id === info.id && !now.unhealthy),
-      ),
-    );
-    const since = await Promise.all(
-      targets.map(async (target, index) => {
-        const before = state.members[index]?.id === undefined ? undefined : readings[index];
-        return withLateEnds(target, before, seen[index] ?? {});
+}
+
+async function readAccess({ found }: Roster) {
+  const targets = found.map(({ target }) => target);
+  const voters = found.filter(({ info }) => !info.isLearner);
+  // A learner does not say it, and a member without a leader only times out.
+  const telling = voters.filter(({ status }, index) => index === 0 || status.leader);
+  const [logins, certificates] = await Promise.all([
+    askForAccess(telling.map(({ target }) => target)),
+    askAsStranger(targets),
+  ]);
+  return { ...logins, ...certificates, ...(logins.hasAuth === true && (await askV2Api(targets))) };
+}
+
+/** Everything about each single member, with its status at the end. */
+async function observe(
+  roster: Roster,
+  { watchMs = 0, listens = false, machineOf }: ReadOptions,
+  whyUnwatched: string,
+): Promise<ClusterState> {
+  const { seats, found, clusterId, strangers, unlisted } = roster;
+  await using opened = new AsyncDisposableStack();
+  const isFound = ({ info }: Seat): boolean => found.some((each) => each.info.id === info.id);
+  const machines = await Promise.all(
+    seats.map(async (seat) => {
+      const machine = isFound(seat) ? await machineOf?.(seat.target.address, seat.info) : undefined;
+      return typeof machine === 'object' ? opened.use(machine) : machine;
+    }),
+  );
+  const [settings, { state, members }] = await Promise.all([
+    Promise.all(seats.map(async (seat, at) => isFound(seat) && readSettings(seat, machines[at]))),
+    watchMs > 0 ? watch(roster, watchMs, machines) : glance(roster, listens, whyUnwatched),
+  ]);
+  const missesOne = silent(state).length > 0;
+  const traffic = await Promise.all(
+    seats.map(async ({ target }) => missesOne && readTraffic(target)),
+  );
+  const forgotten = seats.flatMap(({ info, isForgotten }) => (isForgotten ? info.id : []));
+  return {
+    ...state,
+    clusterId,
+    strangers,
+    unlisted,
+    namesMachines: machines.some(Boolean),
+    listed: roster.listed.map((info) => ({
+      ...info,
+      isLearner: info.isLearner || forgotten.includes(info.id),
+    })),
+    members: state.members.map((member, at) => ({
+      ...member,
+      ...settings[at],
+      ...members[at],
+      ...(traffic[at] && { traffic: traffic[at] }),
+      ...(forgotten.includes(member.id) && { isLearner: true, isForgotten: true }),
+    })),
+  };
+}
+
+type Machines = readonly (Machine | 'unread' | undefined)[];
+
+async function readSettings({ target, info }: Seat, machine: Machines[number]) {
+  // The schema drops the functions of an open machine.
+  const facts = typeof machine === 'object' ? machineFacts.parse(machine) : undefined;
+  return {
+    machine: seenOr(facts, machine === 'unread' ? because.unreadMachine : because.noMachines),
+    commandLine: await readCommandLine(target, facts?.keyTypes !== undefined),
+    ...(await refusedAt(target, info)),
+  };
+}
+
+async function glance(roster: Roster, listens: boolean, unseen: string) {
+  const glances = Promise.all(roster.seats.map(({ target }) => glanceAt(target, listens, unseen)));
+  // A member may fail while the others listen.
+  if (listens) await glances;
+  const [{ state }, members] = await Promise.all([look(roster), glances]);
+  return { state: { ...state, watch: { unseen } }, members };
+}
+
+async function watch(roster: Roster, watchMs: number, machines: Machines) {
+  using clock = awakeClock();
+  const startMs = performance.now();
+  const [first, ends] = await Promise.all([
+    look(roster),
+    Promise.all(
+      roster.seats.map(({ target }, at) => {
+        const machine = machines[at];
+        return watchMember(target, watchMs, clock, machine === 'unread' ? undefined : machine);
       }),
-    );
-    const known = { takenAt: new Date().toISOString(), ...(clusterId && { clusterId }) };
-    const isCorrupt = state.alarms.some(({ alarm }) => alarm === 'CORRUPT');
-    const admins = clients.map((client) => ({ admin: openAdmin(client) }));
-    const hashes = isCorrupt ? await hashInTurn(admins) : [];
-    const compactions = hashes.flatMap(({ compactRevision }) => compactRevision ?? []);
-    const isComparable = new Set(compactions).size === 1;
-    const differences = await findDifferences(
-      admins.map(({ admin }, index) => (state.members[index]?.id ? admin : undefined)),
-      clusterId,
-    );
-    const looks = [first.members, state.members] as const;
-    const watched = withoutFalseElections(withoutFalseRestarts(since, ...looks), ...looks);
-    const judged = state.members.map((member, index) => {
-      const { hash } = (isComparable && hashes[index]) || {};
-      const { id: listedId, isLearner = false } = all[index]?.info ?? {};
-      return {
-        ...watched[index],
-        ...member,
-        ...(member.id === undefined && { isLearner }),
-        ...(forgotten.includes(member.id ?? '') && { isLearner: true, isForgotten: true }),
-        ...(listedId && { listedId }),
-        ...(heldStatus(first.members[index]) && { heldStatus: true as const }),
-        ...(hash !== undefined && { hash }),
-        ...heard[index],
-        ...differences[index],
-      };
+    ),
+  ]);
+  const last = await lastLook(roster, first, Math.min(watchMs, stopsWithinMs));
+  const members = await Promise.all(ends.map((end) => end()));
+  const blindMs = Math.round(performance.now() - startMs - clock.read());
+  const terms = first.term && last.term && last.term - first.term;
+  return { state: { ...last.state, watch: { value: { blindMs, terms } } }, members };
+}
+
+/** A member that went down during the watch may just be restarting, so it gets two more chances. */
+async function lastLook(roster: Roster, first: Look, waitMs: number): Promise<Look> {
+  const wasUp = ({ id }: MemberState) => answering(first.state).some((each) => each.id === id);
+  for (let chance = 0; chance < 2; chance += 1) {
+    const now = await look(roster).catch((error: unknown) => {
+      if (error instanceof BrokenCluster || !(error instanceof DrillError)) throw error;
+      return undefined; // the only member may be restarting
     });
-    const compacted = Math.max(...judged.map(({ compactedRevision = 0 }) => compactedRevision));
-    const safe = voter && (await revisionToCompact(voter, { newest: state.revision, compacted }));
-    return {
-      state: {
-        ...state,
-        ...known,
-        ...safe,
-        members:
-          comparesValues && !isCorrupt
-            ? await compareUsersAndLeases(await compareHashes(judged, admins), admins)
-            : judged,
-        listed,
-        certificates,
-        ...access,
-        ...admitted,
-        ...(access.hasAuth === true && (await askV2Api(members.map(({ target }) => target)))),
-        strangers: strangers.map(({ target }) => target.address),
-        unlisted: [...behind].flatMap(([address, ids]) =>
-          ids.flatMap((id) => (listed.some((info) => info.id === id) ? [] : { address, id })),
-        ),
-      },
-      voter,
-      answering: members.map(({ target }) => target),
-    };
-  } finally {
-    for (const client of clients) await client[Symbol.asyncDispose]();
+    if (now && !silent(now.state).some((each) => wasUp(each) && !each.isReached)) return now;
+    await pause(waitMs);
   }
+  return await look(roster);
 }
 
-/** The first voter that answers, if its member list has changed. */
-async function withOtherMembers(
-  voters: readonly EtcdTarget[],
-  before: readonly MemberInfo[],
-): Promise<EtcdTarget | undefined> {
-  const ids = (all: readonly MemberInfo[]): string =>
-    all
-      .map(({ id, name, isLearner }) => `${id} ${name} ${isLearner}`)
-      .toSorted()
-      .join();
-  for (const target of voters) {
-    await using client = openClient(target);
-    const now = await openAdmin(client)
-      .memberList({}, answersWithinMs)
-      .catch(() => undefined);
-    if (now) return ids(now) === ids(before) ? undefined : target;
-  }
-  return undefined;
-}
-
-/** A balancer that prefers one member looks like that member, until it fails. */
-function refuseSwapped(
-  { members }: ClusterState,
-  expected: readonly Pick<FoundMember, 'info' | 'target'>[],
-): void {
-  for (const [index, { target }] of expected.entries()) {
-    const now = expected.find(({ info }) => info.id === members[index]?.id)?.target ?? target;
-    if (now !== target)
+/** On new connections: a firewall may let open ones go on. */
+async function look({ seats, clusterId }: Roster): Promise<Look> {
+  await using clients = new AsyncDisposableStack();
+  const found = await lookAt(
+    seats.map(({ info, target, isSplitOff }) => {
+      const admin = openAdmin(clients.use(openClient(target)));
+      return { ...target, name: target.member, admin, info, clusterId, isSplitOff };
+    }),
+  );
+  // A balancer that prefers one member looks like that member, until it fails.
+  for (const [index, { target }] of seats.entries()) {
+    const now = seats.find(({ info }) => info.id === found.state.members[index]?.id)?.target;
+    if (now && now !== target)
       throw new DrillError(
         `${target.address} led to ${target.member} first, and now leads to ${now.member}, as a load balancer does when a member fails. Name each member in \`--endpoints\` by its own address.`,
       );
   }
+  return found;
 }
 
-/** Somebody answered, so a load balancer is in between. */
-function cannotReach(silent: readonly Silence[]): DrillError {
-  const who = silent.map(({ target, error }) => `${target.address} (${messageOf(error)})`);
-  return new DrillError(
-    `The cluster answers, but this machine reaches no member by the address that it announces: ${who.join(', ')}. ${nameEach}`,
-  );
-}
-
-function cannotFind(unknown: readonly MemberInfo[]): DrillError {
-  const absent = unknown.filter(neverJoined);
-  if (absent.length > 0)
-    return new BrokenCluster(
-      `the cluster was started without ${absent.map(describeMissing).join(', ')}`,
-      `Start it there if it is down, and name its client address in \`--endpoints\`, too. ${absent.some(looksStale) ? `${ifStale}. ` : ''}${mayHaveData}`,
-    );
-  const who = unknown.map(describeMissing).join(', ');
-  return new DrillError(
-    unknown.every(announcesItself)
-      ? `The member list tells only clients on the same machine where to find ${who}. Name each in \`--endpoints\`, too. If it serves only its own machine, use an SSH tunnel.`
-      : `Cannot find ${who}. Name each in \`--endpoints\`, too, by an address that no balancer shares: every member matters.`,
-  );
+/** Compares more and more of the data, until members differ. */
+async function withData(
+  state: ClusterState,
+  { seats }: Roster,
+  comparesValues: boolean,
+): Promise<MemberState[]> {
+  await using clients = new AsyncDisposableStack();
+  const asked = answering(state).flatMap((member) => {
+    const target = seats.find(({ info }) => info.id === member.id)?.target;
+    return target ? { ...member, admin: openAdmin(clients.use(openClient(target))) } : [];
+  });
+  let comparison = await compareRevisions(asked);
+  const steady = healthy(state).map(({ id }) => id);
+  const voters = asked
+    .filter(isVoter)
+    .filter(({ id }) => steady.includes(id) && comparison.has(id));
+  const isCorrupt = hasAlarm(state, 'CORRUPT');
+  const goesOn = (): boolean => voters.length > 1 && agrees(comparison);
+  if ((comparesValues || isCorrupt) && goesOn() && !whyNotToHash(voters, isCorrupt))
+    comparison = await compareHashes(comparison, voters);
+  if (comparesValues && !isCorrupt && goesOn())
+    comparison = await compareUsersAndLeases(comparison, voters);
+  return state.members.map((member) => ({
+    ...member,
+    data: seenOr(
+      comparison.get(member.id),
+      'no applied index, as in etcd 3.3 or during a snapshot',
+    ),
+  }));
 }

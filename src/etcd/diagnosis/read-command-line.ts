@@ -2,10 +2,7 @@ import { z } from 'zod';
 import type { EtcdTarget } from '../client.ts';
 import { flagValue, withTakenFlags } from '../flag-value.ts';
 import { getHttp } from '../get-http.ts';
-import { isSwitchedOn } from '../is-switched-on.ts';
-import type { MemberState } from './state.ts';
-
-type Told = Pick<MemberState, 'initialCluster' | 'isForced' | 'commandLine'>;
+import { type Seen, seenOr } from './seen.ts';
 
 export const urlFlags = [
   'initial-advertise-peer-urls',
@@ -30,6 +27,8 @@ const valued = [
   'experimental-enable-v2v3',
   'experimental-warning-apply-duration',
   'feature-gates',
+  'force-new-cluster',
+  'initial-cluster',
   'log-level',
   'log-outputs',
   'logger',
@@ -49,33 +48,30 @@ const etcdProgram =
 
 const variables = z.object({ cmdline: z.array(z.string()) });
 
-/** What the flags of a member tell. What is absent can still be set in a file or a variable. */
+const notReported = 'not reported on the client port';
+
+/** The flags of a member. What is absent can still be set in a file or a variable. */
 export async function readCommandLine(
   target: Pick<EtcdTarget, 'address' | 'tls'>,
   isFileKnown = false,
-): Promise<Told> {
+): Promise<Seen<string[]>> {
   try {
     const { body } = await getHttp(target, '/debug/vars', 2000);
-    return toldBy(withTakenFlags(variables.parse(JSON.parse(body)).cmdline), isFileKnown);
+    const words = withTakenFlags(variables.parse(JSON.parse(body)).cmdline);
+    return seenOr(flagsIn(words, isFileKnown), notReported);
   } catch {
-    return {}; // what depends on it counts as not looked at
+    return { unseen: notReported };
   }
 }
 
-function toldBy([program = '', ...words]: readonly string[], isFileKnown: boolean): Told {
-  const valueOf = (name: string): string | undefined => flagValue(words, name);
-  // With such a file, etcd ignores all other flags, but still refuses those that it does not know.
-  const hasFile = isFileKnown || Boolean(valueOf('config-file'));
-  const commandLine = words
-    .flatMap((word) => /^--?([a-z][a-z\d-]*)(?:=|$)/.exec(word)?.[1] ?? [])
-    .map((name) => `--${name}${valued.includes(name) && !hasFile ? `=${valueOf(name)}` : ''}`);
+function flagsIn([program = '', ...words]: readonly string[], isFileKnown: boolean) {
   // A program that embeds etcd, such as k3s, has different flags.
-  const own = etcdProgram.test(program) && { commandLine };
-  if (hasFile) return { ...own };
-  const initialCluster = valueOf('initial-cluster');
-  return {
-    ...own,
-    ...(initialCluster !== undefined && { initialCluster }),
-    ...(isSwitchedOn(valueOf('force-new-cluster')) && { isForced: true }),
-  };
+  if (!etcdProgram.test(program)) return undefined;
+  // With such a file, etcd ignores all other flags, but still refuses those that it does not know.
+  const hasFile = isFileKnown || Boolean(flagValue(words, 'config-file'));
+  return words
+    .flatMap((word) => /^--?([a-z][a-z\d-]*)(?:=|$)/.exec(word)?.[1] ?? [])
+    .map(
+      (name) => `--${name}${valued.includes(name) && !hasFile ? `=${flagValue(words, name)}` : ''}`,
+    );
 }

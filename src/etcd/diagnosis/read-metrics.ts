@@ -1,6 +1,8 @@
 import type { EtcdTarget } from '../client.ts';
 import { getHttp } from '../get-http.ts';
 import type { Metrics } from '../../lib/histogram.ts';
+import { because, type Seen } from './seen.ts';
+import type { Gauges } from './state.ts';
 
 /** What a member's metrics say, and its clock. */
 export interface Reading {
@@ -71,15 +73,18 @@ export function startedBefore(reading: Reading, sinceMs: number): boolean {
   return ageMs >= atMs - sinceMs + ageErrorMs + answersWithinMs;
 }
 
-/**
- * Undefined if the metrics cannot tell. Without a start time, a new process may overtake the counts of a young one, so
- * after `refusals` they must be higher than it would get meanwhile.
- */
-export function knownRestart(first: Reading, last: Reading, refusals: number): boolean | undefined {
-  if (restartedBetween(first, last)) return true;
-  const tells = ([key, count]: [string, number]): boolean =>
-    refusals === 0 || (count >= 100 && (last.metrics[key] ?? Infinity) < 2 * count);
-  return tellsStart(last) || countsOf(first).some(tells) ? false : undefined;
+export function gaugesOf(reading: Reading | undefined): Seen<Gauges> {
+  if (reading === undefined) return { unseen: because.noMetrics };
+  const { metrics, clockAheadMs } = reading;
+  const inMs = (name: string): number | undefined => metrics[name] && 1000 * metrics[name];
+  const value = {
+    clockAheadMs,
+    startedAtMs: inMs('process_start_time_seconds'),
+    compactedAtMs: inMs('etcd_debugging_mvcc_db_compaction_last'),
+    compactedRevision: metrics['etcd_debugging_mvcc_compact_revision'],
+    quotaBytes: metrics['etcd_server_quota_backend_bytes'],
+  };
+  return { value };
 }
 
 function parse(text: string): Metrics {

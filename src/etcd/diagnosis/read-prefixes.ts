@@ -4,7 +4,8 @@ import { EtcdError } from '../error.ts';
 import { KV } from '../proto/etcd_pb.js';
 import { endOf } from '../read-keys.ts';
 import { rpc } from '../rpc.ts';
-import type { ClusterState } from './state.ts';
+import type { Seen } from './seen.ts';
+import type { Prefix } from './state.ts';
 
 /** Kubernetes has one for each kind of object. */
 const mostPrefixes = 200;
@@ -18,16 +19,14 @@ const prefixPattern = /^(\/[^/]+\/[^/]+\/|(?!\/registry\/)\/?[^/]+\/|[^\d/]+)/;
 const manyKeys = 50;
 /** These tell which Kubernetes uses the cluster, and name nothing of its owner. */
 const wellKnown =
-  /^(\/(registry|kubernetes\.io)\/([^/]+\.k8s\.io|masterleases|events|leases|pods)\/|\/bootstrap\/|compact_rev_key)$/;
-
-type Prefix = NonNullable<ClusterState['prefixes']>[number];
+  /^(\/(registry|kubernetes\.io)\/([^/]+\.k8s\.io|masterleases|events|leases|pods)\/|\/bootstrap\/)$/;
 
 /**
  * Estimates how much the keys below each prefix take, from their number and the size of the first few. Reads no old
- * revisions. Undefined if the user may not read, or the member does not answer in time. Throws if the member
+ * revisions. Unseen if the user may not read, or the member does not answer in time. Throws if the member
  * goes away, because its state that was read before no longer holds.
  */
-export async function readPrefixes(target: EtcdTarget): Promise<ClusterState['prefixes']> {
+export async function readPrefixes(target: EtcdTarget): Promise<Seen<Prefix[]>> {
   await using client = openClient(target);
   const range = (key: Uint8Array, rangeEnd: Uint8Array, options: object) =>
     rpc(
@@ -63,7 +62,7 @@ export async function readPrefixes(target: EtcdTarget): Promise<ClusterState['pr
     }
   } catch (error) {
     if (!(error instanceof EtcdError)) throw error;
-    if (error.kind !== 'lost') return undefined; // only advice depends on it
+    if (error.kind !== 'lost') return { unseen: error.details };
     throw new DrillError(
       `${target.member} closed the connection while drill read keys (${error.details}), and may have exited. Read its log. If it says \`range failed to find revision pair\`, a compaction has lost a key, and each read of it ends a member (https://github.com/etcd-io/etcd/issues/22376). Otherwise try again.`,
       undefined,
@@ -71,7 +70,7 @@ export async function readPrefixes(target: EtcdTarget): Promise<ClusterState['pr
     );
   }
   const byFirstPart = merged(found, (prefix) => /^\/[^/]+\//.exec(prefix)?.[0] ?? '');
-  return merged(byFirstPart, () => '').toSorted((a, b) => b.bytes - a.bytes);
+  return { value: merged(byFirstPart, () => '').toSorted((a, b) => b.bytes - a.bytes) };
 }
 
 /** Counts each prefix that must not be named under a shorter one. */

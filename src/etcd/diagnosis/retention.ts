@@ -1,107 +1,124 @@
 import { distributionOf } from './distribution.ts';
+import { median } from './median.ts';
+import { hasAlarm, isLeader, startOf } from './members.ts';
+import { runningSetting, showsSettings } from './settings.ts';
 import type { ClusterState, MemberState } from './state.ts';
-import { revisionsPerSecond } from './usual-growth.ts';
 
 const hourSeconds = 3600;
-/** Between two compactions by API servers. */
-export const kubernetesSeconds = 300;
-const mostTurnsLate = 3;
+/** Between two compactions by API servers, and of etcd in the mode `revision`. */
+export const turnSeconds = 300;
 
-/**
- * API servers of Kubernetes do, unless they leave it to etcd. Then they do not write `compact_rev_key`, of which a state has
- * the first letters.
- */
-export function apiServersCompact(state: ClusterState): boolean {
-  const hasRetention = compactors(state).some((each) =>
-    /[1-9]/.test(settingOf(each, 'auto-compaction-retention') ?? ''),
-  );
-  const lacksKey = state.prefixes?.every(({ prefix }) => !'compact_rev_key'.startsWith(prefix));
-  const isLeftToEtcd = hasRetention && (lacksKey || apiServersMissTurns(state) || keepsMore(state));
-  return distributionOf(state) !== undefined && !isLeftToEtcd;
+/** Who removes old revisions. */
+export type Compactor =
+  | { readonly by: 'api-servers' }
+  | { readonly by: 'time'; readonly seconds: number }
+  | { readonly by: 'count'; readonly revisions: number }
+  /** No setting makes etcd compact. A client or a job still may. */
+  | { readonly by: 'nobody' }
+  /** A variable or a file may set a retention, or the mode that gives its number a unit. */
+  | { readonly by: 'unknown' };
+
+export function compactorOf(state: ClusterState): Compactor {
+  const own = ownCompactor(state);
+  if (distributionOf(state) === undefined) return own;
+  // API servers write a key before they compact, which a full etcd refuses.
+  const missTurns =
+    !hasAlarm(state, 'NOSPACE') && (lastCompaction(state)?.quietSeconds ?? 0) > 3 * turnSeconds;
+  return missTurns && isScheduled(own) ? own : { by: 'api-servers' };
 }
 
-/** Their key stays when they stop compacting. A full etcd refuses it. */
-export const apiServersMissTurns = (state: ClusterState): boolean =>
-  state.alarms.every(({ alarm }) => alarm !== 'NOSPACE') &&
-  (lastCompaction(state)?.quietMs ?? 0) > 1000 * mostTurnsLate * kubernetesSeconds;
+/** Whether etcd compacts by itself. */
+export const isScheduled = ({ by }: Compactor): boolean => by === 'time' || by === 'count';
 
-export const compactedTo = ({ members }: ClusterState): number =>
-  Math.max(0, ...members.map(({ compactedRevision = 0 }) => compactedRevision));
-
-/** Whether etcd has far more revisions than those of two turns, at the current rate. */
-function keepsMore(state: ClusterState): boolean {
-  const compacted = compactedTo(state);
-  const ofTurn = kubernetesSeconds * revisionsPerSecond(state);
-  return compacted > 0 && ofTurn > 0 && state.revision - compacted > 6 * ofTurn;
+/** Only the leader compacts. If nothing is known about its settings, those of another member stand in. */
+function ownCompactor({ members }: ClusterState): Compactor {
+  const known = members.filter(({ machine, commandLine }) => machine.value ?? commandLine.value);
+  const member = known.find(isLeader) ?? known[0];
+  if (member === undefined) return { by: 'unknown' };
+  const retention = runningSetting(member, 'auto-compaction-retention');
+  const mode = runningSetting(member, 'auto-compaction-mode');
+  const mayBeHidden = retention === undefined || (isNumber(retention) && !mode);
+  if (mayBeHidden && !showsSettings(member)) return { by: 'unknown' };
+  if (!retention || !/[1-9]/.test(retention) || ignoresRetention(member)) return { by: 'nobody' };
+  if (mode !== 'revision') return { by: 'time', seconds: retentionSeconds(retention) };
+  // In this mode, etcd reads a time as a huge number of revisions.
+  return isNumber(retention) ? { by: 'count', revisions: Number(retention) } : { by: 'nobody' };
 }
 
-/** For how many seconds etcd keeps old revisions, by its flags; 0 if that is unknown, or if API servers compact. */
-export function retentionOf(state: ClusterState): number {
-  if (apiServersCompact(state)) return 0;
-  const member = compactors(state).find((each) => settingOf(each, 'auto-compaction-retention'));
-  if (member === undefined || ignoresRetention(member)) return 0;
-  const { flags = [] } = member;
-  const retention = settingOf(member, 'auto-compaction-retention') ?? '';
-  const mode = settingOf(member, 'auto-compaction-mode');
-  if (mode === 'revision') return 0;
-  // A number means hours, but revisions in the other mode.
-  const isPeriodic =
-    mode !== undefined || !flags.some((flag) => /auto.compaction.mode/i.test(flag));
-  return isPeriodic || !/^\d+$/.test(retention) ? retentionSeconds(retention) : 0;
-}
+const isNumber = (retention: string): boolean => /^[1-9]\d*$/.test(retention);
 
 /** Before 3.6, the mode has a default only as a flag or variable. Without one, a number means nothing. */
 export function ignoresRetention(member: MemberState): boolean {
-  const isFile = member.keyTypes !== undefined;
-  const mode = settingOf(member, 'auto-compaction-mode') ?? (isFile ? '' : 'periodic');
-  const isNumber = /^[1-9]\d*$/.test(settingOf(member, 'auto-compaction-retention') ?? '');
-  return isNumber && mode === '' && /^3\.[3-5]\./.test(member.version);
+  const isFile = member.machine.value?.keyTypes !== undefined;
+  const mode = runningSetting(member, 'auto-compaction-mode') ?? (isFile ? '' : 'periodic');
+  const retention = runningSetting(member, 'auto-compaction-retention') ?? '';
+  const isOld = /^3\.[3-5]\./.test(member.status.value?.version ?? '');
+  return isOld && mode === '' && isNumber(retention);
 }
+
+/** For how many seconds a revision may stay, and how many lie between two compactions. Undefined without a schedule. */
+export function scheduleOf(state: ClusterState) {
+  const compactor = compactorOf(state);
+  switch (compactor.by) {
+    case 'api-servers':
+      // They compact what was written before their previous turn.
+      return { keptSeconds: 2 * turnSeconds, everySeconds: turnSeconds };
+    case 'time': {
+      const { seconds } = compactor;
+      return { keptSeconds: withInterval(seconds), everySeconds: Math.min(hourSeconds, seconds) };
+    }
+    case 'count': {
+      const keptSeconds = compactor.revisions / revisionsPerSecond(state) + turnSeconds;
+      return { keptSeconds, everySeconds: turnSeconds };
+    }
+    default:
+      return undefined;
+  }
+}
+
+function revisionsPerSecond({ members }: ClusterState): number {
+  const watched = members.flatMap(({ activity }) => activity.value ?? []);
+  return median(watched.map(({ revisions, writes, seconds }) => (revisions ?? writes) / seconds));
+}
+
+/** 0 for never. */
+export const compactedTo = ({ members }: Pick<ClusterState, 'members'>): number =>
+  Math.max(0, ...members.map(({ metrics }) => metrics.value?.compactedRevision ?? 0));
+
+/** For how long nothing was compacted. Without `hasRun`, that is the time since the members started. */
+export function lastCompaction({
+  takenAt,
+  members,
+}: ClusterState): { readonly hasRun: boolean; readonly quietSeconds: number } | undefined {
+  const told = members
+    .flatMap((member) => {
+      const { clockAheadMs = 0, compactedRevision = 1, ...gauges } = member.metrics.value ?? {};
+      // Before 3.5, etcd tells only whether it has ever compacted.
+      const atMs = gauges.compactedAtMs ?? (compactedRevision > 0 ? undefined : 0);
+      const startMs = startOf(member);
+      if (atMs === undefined || startMs === undefined) return [];
+      const quietMs = Date.parse(takenAt) + clockAheadMs - (atMs || startMs);
+      return { hasRun: atMs > 0, quietSeconds: quietMs / 1000 };
+    })
+    .toSorted((a, b) => a.quietSeconds - b.quietSeconds);
+  // A member forgets compactions when it restarts, so without any, the oldest one knows most.
+  return told.find(({ hasRun }) => hasRun) ?? told.at(-1);
+}
+
+/** For how long a periodic compaction may keep a revision: etcd compacts once in each retention, but at least every hour. */
+export const withInterval = (seconds: number): number => seconds + Math.min(hourSeconds, seconds);
 
 /** Of the periodic mode: hours, or a duration of Go. */
 export const retentionSeconds = (retention: string): number =>
   /^\d+$/.test(retention) ? Number(retention) * hourSeconds : goSeconds(retention);
 
+/** Of a duration of Go, such as `1h30m`. */
 export const goSeconds = (duration: string): number =>
   [...duration.matchAll(/([\d.]+)([^\d.]+)/g)].reduce(
     (sum, [, count, unit = '']) => sum + Number(count) * (unitSeconds[unit] ?? 0),
     0,
   );
 
-/** For how long a periodic compaction may keep a revision: etcd compacts once in each retention, but at least every hour. */
-export const withInterval = (seconds: number): number => seconds + Math.min(hourSeconds, seconds);
-
-/** How many revisions etcd keeps, if it compacts by their number. Only the leader compacts. */
-export function keptRevisions({ members }: ClusterState): number | undefined {
-  const leader = members.find(({ isLeader }) => isLeader);
-  if (!leader || settingOf(leader, 'auto-compaction-mode') !== 'revision') return undefined;
-  const count = Number(settingOf(leader, 'auto-compaction-retention'));
-  return count > 0 ? count : undefined;
-}
-
-/** Whether the retention may be in a variable or a file, which etcd does not report, or the mode that gives a number its unit. */
-export const mayHideRetention = (state: ClusterState): boolean =>
-  compactors(state).some((member) => {
-    const retention = settingOf(member, 'auto-compaction-retention');
-    const lacksUnit =
-      /^[1-9]\d*$/.test(retention ?? '') && !settingOf(member, 'auto-compaction-mode');
-    return !member.settings && (retention === undefined || lacksUnit);
-  });
-
-/** Only the leader compacts. If nothing is known about its flags, those of the other members stand in. */
-function compactors({ members }: ClusterState): readonly MemberState[] {
-  const leaders = members.filter((each) => each.isLeader && (each.settings ?? each.commandLine));
-  return leaders.length > 0 ? leaders : members;
-}
-
-export const settingOf = (
-  { settings, commandLine }: MemberState,
-  name: string,
-): string | undefined =>
-  settings?.[name] ??
-  commandLine?.findLast((flag) => flag.startsWith(`--${name}=`))?.slice(`--${name}=`.length);
-
-/** Of a duration of Go, such as `1h30m`. */
 const unitSeconds: Readonly<Record<string, number>> = {
   h: hourSeconds,
   m: 60,
@@ -111,23 +128,3 @@ const unitSeconds: Readonly<Record<string, number>> = {
   µs: 1e-6,
   ns: 1e-9,
 };
-
-/** How long ago it was, and 0 for `compactedAtMs` if there was none since the members started. */
-export function lastCompaction({
-  takenAt = '',
-  members,
-}: Pick<ClusterState, 'takenAt' | 'members'>):
-  | { readonly compactedAtMs: number; readonly quietMs: number }
-  | undefined {
-  const seen = members
-    .flatMap(({ startedAtMs, clockAheadMs = 0, compactedRevision = 1, ...member }) => {
-      // Before 3.5, etcd tells only whether it has ever compacted.
-      const compactedAtMs = member.compactedAtMs ?? (compactedRevision > 0 ? undefined : 0);
-      if (compactedAtMs === undefined || startedAtMs === undefined) return [];
-      const quietMs = Date.parse(takenAt) + clockAheadMs - (compactedAtMs || startedAtMs);
-      return { compactedAtMs, quietMs };
-    })
-    .toSorted((a, b) => a.quietMs - b.quietMs);
-  // A member forgets compactions when it restarts, so without any, the oldest one knows most.
-  return seen.find(({ compactedAtMs }) => compactedAtMs > 0) ?? seen.at(-1);
-}

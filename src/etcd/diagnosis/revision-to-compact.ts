@@ -2,33 +2,31 @@ import pTimeout from 'p-timeout';
 import { type EtcdClient, type EtcdTarget, openClient } from '../client.ts';
 import { Event_EventType } from '../proto/etcd_pb.js';
 import { watchEvents } from '../watch-events.ts';
-import type { ClusterState } from './state.ts';
+import type { NewestWrites } from './state.ts';
 
 export const looksBack = 20;
 const answersWithinMs = 3000;
 
 /**
  * The newest revision to which a compaction keeps every key: it loses those that the transaction of this very revision
- * deleted and wrote again (etcd issue 22376). `none` if all of the last ones do that, absent if the member does not tell.
+ * deleted and wrote again (etcd issue 22376). `none` if all of the last ones do that. Undefined if the member does not tell.
  */
 export async function revisionToCompact(
   target: EtcdTarget,
   { newest, compacted }: { readonly newest: number; readonly compacted: number },
-): Promise<Pick<ClusterState, 'compactTo' | 'rewrittenAt' | 'compactedUpTo'>> {
+): Promise<NewestWrites | undefined> {
   // The first revision has no event.
   const from = Math.max(2, compacted + 1, newest - looksBack + 1);
   if (from > newest) return { compactTo: newest };
   await using client = openClient(target);
   const events = await readEvents(client, from, newest);
-  if (events === undefined) return {};
-  // Without metrics, only this tells what was compacted.
-  if (typeof events === 'number')
-    return events >= from
-      ? {
-          ...(await revisionToCompact(target, { newest, compacted: events })),
-          compactedUpTo: events,
-        }
-      : {};
+  if (events === undefined) return undefined;
+  if (typeof events === 'number') {
+    // Without metrics, only this tells what was compacted.
+    if (events < from) return undefined;
+    const later = await revisionToCompact(target, { newest, compacted: events });
+    return later && { ...later, compactedUpTo: events };
+  }
   const lost = lostKeys(events, newest);
   const last = lost.find(({ keys }) => keys.length === 0);
   const rewrittenAt = lost.find(({ keys }) => keys.length > 0)?.revision;

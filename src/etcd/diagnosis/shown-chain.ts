@@ -3,9 +3,9 @@ import { connect, type DetailedPeerCertificate, type TLSSocket } from 'node:tls'
 import type { EtcdTarget } from '../client.ts';
 import { tlsTo } from '../connection.ts';
 
-export const answersWithinMs = 3000;
+const answersWithinMs = 3000;
 
-interface Shown {
+export interface Shown {
   /** Its own certificate first; empty if the port cannot be reached. */
   readonly chain: readonly X509Certificate[];
   /** Whether etcd answered that it cannot load its certificate. */

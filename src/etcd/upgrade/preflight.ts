@@ -1,10 +1,9 @@
 import minorOf from 'semver/functions/minor.js';
-import { diagnose, type RatedProblem, type RuleName } from '../diagnosis/diagnose.ts';
-import { clientCertificate } from '../diagnosis/read-certificates.ts';
+import { diagnose, type Finding, type RuleName } from '../diagnosis/diagnose.ts';
 import { remedyText } from '../diagnosis/rule.ts';
 import type { ClusterState } from '../diagnosis/state.ts';
 import { provisionalVersion } from '../releases/releases.ts';
-import type { Refusal, Rule } from './rule.ts';
+import { factsOf, type Refusal, type Rule } from './rule.ts';
 import { authEntries } from './rules/auth-entries.ts';
 import { bothNames } from './rules/both-names.ts';
 import { bracketedAddresses } from './rules/bracketed-addresses.ts';
@@ -90,23 +89,23 @@ export function preflight(state: ClusterState, to: string): Refusal[] {
       .map((finding) => ({ rule: finding.rule, why: finding.why, first: remedyText(finding) })),
     ...(state.clusterVersion === provisionalVersion
       ? [unsettled]
-      : rules.flatMap((rule) => rule(state, to))),
+      : rules.flatMap((rule) => rule(factsOf(state), to))),
   ];
 }
 
 /** Risks that do not block the change, but matter when members restart. */
-export const preflightWarnings = (state: ClusterState, to: string): RatedProblem[] =>
+export const preflightWarnings = (state: ClusterState, to: string): Finding[] =>
   diagnose(state, ['certificates', 'peer-address']).findings.filter(
     (finding) => !blocks(finding, state, to),
   );
 
 function blocks(
-  { rule, severity, member, why }: RatedProblem,
+  { rule, severity, member, code }: Finding,
   { clusterVersion, members }: ClusterState,
   to: string,
 ): boolean {
   // Members do not need it to restart.
-  if (why.startsWith(clientCertificate)) return false;
+  if (code === 'client-expires') return false;
   if (severity === 'failure' || !urgent.includes(rule)) return true;
   // Every learner blocks, but `learner` leaves this one to the other rule.
   if (rule === 'peer-address' && members.some((each) => each.name === member && each.isLearner))

@@ -1,4 +1,4 @@
-import type { ClusterState } from '../diagnosis/state.ts';
+import type { ClusterState, MachineFacts, MemberState } from '../diagnosis/state.ts';
 
 /** Why a version change is not safe, and what to do first. */
 export interface Refusal {
@@ -8,5 +8,26 @@ export interface Refusal {
   readonly first: string;
 }
 
+/** A member with its release and with how it was started. What is absent was not read. */
+export interface MemberFacts extends MemberState, Partial<MachineFacts> {
+  /** Empty if the member does not answer. */
+  readonly version: string;
+  readonly storageVersion: string | undefined;
+}
+
+export interface Facts extends ClusterState {
+  readonly members: readonly MemberFacts[];
+}
+
 /** Checks for one known problem of a version change. */
-export type Rule = (state: ClusterState, to: string) => readonly Refusal[];
+export type Rule = (facts: Facts, to: string) => readonly Refusal[];
+
+export const factsOf = (state: ClusterState): Facts => ({
+  ...state,
+  members: state.members.map((member) => ({
+    ...member,
+    ...member.machine.value,
+    version: member.status.value?.version ?? '',
+    storageVersion: member.status.value?.storageVersion,
+  })),
+});

@@ -1,24 +1,27 @@
 import gte from 'semver/functions/gte.js';
 import minorOf from 'semver/functions/minor.js';
 import { nameList } from '../../lib/listed.ts';
-import { hiddenLinks, hiddenQuota } from '../diagnosis/compare-members.ts';
-import { diagnose } from '../diagnosis/diagnose.ts';
-import { editedIn, doubtsIn, hiddenNextStart, withUnreadStart } from '../diagnosis/edited.ts';
-import { usuallyHidden } from '../diagnosis/hidden-certificates.ts';
+import { hasRevocationList } from '../diagnosis/certificate-gaps.ts';
+import { type Diagnosis, diagnose } from '../diagnosis/diagnose.ts';
+import {
+  doubtfulStarts,
+  editedUnits,
+  hasEditedFile,
+  withUnreadStart,
+} from '../diagnosis/edited.ts';
+import { unreadMachines } from '../diagnosis/members.ts';
 import { peersIn } from '../diagnosis/peer-certificates.ts';
-import { peerLinks } from '../diagnosis/peer-links.ts';
-import { hasRevocationList, uncheckedCertificates } from '../diagnosis/rules/certificates.ts';
-import { untoldProgress, whyUnhashable } from '../diagnosis/rules/different-data.ts';
 import { hiddenDowngrade } from '../diagnosis/rules/known-flaws.ts';
-import { settingOf } from '../diagnosis/retention.ts';
+import { hasSetting, settingOf } from '../diagnosis/settings.ts';
 import type { ClusterState } from '../diagnosis/state.ts';
 import { isSwitchedOn } from '../is-switched-on.ts';
 import { minorVersions } from '../releases/minor-versions.ts';
 import { fixesOf, isKnownRelease } from '../releases/releases.ts';
 import { general } from './preflight.ts';
+import { type Facts, factsOf } from './rule.ts';
 import { hasFirstMembers, promotedLearners } from './rules/promoted-learners.ts';
 import { gaining } from './rules/refused-certificates.ts';
-import { flagsUnknownTo, hasSetting, isPlain } from './rules/removed-flags.ts';
+import { flagsUnknownTo, isPlain } from './rules/removed-flags.ts';
 import { turnsV2Off } from './rules/v2-data.ts';
 
 /** A fact that can block a version change, and that was not read. */
@@ -30,17 +33,18 @@ export interface Unchecked {
   readonly isUsual: boolean;
 }
 
-const usual = [...usuallyHidden, hiddenLinks, hiddenQuota, untoldProgress];
+export const uncheckedFacts = (state: ClusterState, to: string): Unchecked[] =>
+  uncheckedIn(factsOf(state), to);
 
-export const uncheckedFacts = (state: ClusterState, to: string): Unchecked[] => [
+const uncheckedIn = (state: Facts, to: string): Unchecked[] => [
   ...unknownReleases(state, to),
-  ...unreadMachines(state),
+  ...machines(state),
   ...flags(state, to),
   ...values(state, to),
   ...newGo(state, to),
-  ...editedUnits(state),
+  ...nextStart(state),
   ...editedFiles(state),
-  ...doubtfulStarts(state),
+  ...doubtfulStarts(state).map(({ what }) => ({ name: 'restart', what, isUsual: false })),
   ...volumes(state),
   ...dataFiles(state),
   ...tokenKeys(state),
@@ -54,58 +58,60 @@ export const uncheckedFacts = (state: ClusterState, to: string): Unchecked[] => 
   ...newerData(state, to),
   ...revocationLists(state, to),
   ...unusedAuthorities(state, to),
-  ...diagnose(state, general).unseen.flatMap(({ rule: name, what }): Unchecked | Unchecked[] => {
-    if (name === 'own-cluster') return what === hiddenNextStart(state) ? [] : force(state);
-    if (name === 'certificates' && state.certificates)
-      return uncheckedCertificates(state).map((each) => ({
-        ...each,
-        isUsual: usual.includes(each.what),
-      }));
-    if (name === 'different-data' && haveRevisions(state))
-      return { name, what, isUsual: whyUnhashable(state) !== undefined && !hidesUsers(state) };
-    if (name === 'peer-address' && hidesHeartbeats(state))
-      return { name, what: `${what}, while members run different minor versions`, isUsual: true };
-    return { name, what, isUsual: usual.includes(what) };
-  }),
+  ...diagnose(state, general).unseen.flatMap((gap) => ofDiagnosis(state, gap)),
   ...replacedFiles(state),
 ];
 
+/** The codes of the gaps that healthy clusters have, too. */
+const usual = new Set([
+  'certificate-starts',
+  'client-authority',
+  'gateway-certificates',
+  'hidden-peer-authority',
+  'hidden-quota',
+  'links',
+  'masked-link',
+  'peer-client-certificates',
+  'revoked-certificates',
+  'server-authority',
+  'unhashable',
+]);
+
+function ofDiagnosis(state: Facts, { rule, code, what }: Diagnosis['unseen'][number]): Unchecked[] {
+  // A member that does not answer blocks the change, and an edited unit has its own name.
+  if (code === 'status' || code === 'unit-files') return [];
+  if (rule === 'own-cluster') return [force(state)];
+  // 3.3 does not tell what the comparison needs.
+  const isTooOld =
+    code === 'data' && state.members.some(({ version }) => version.startsWith('3.3.'));
+  return [
+    { name: rule === 'certificates' ? code : rule, what, isUsual: usual.has(code) || isTooOld },
+  ];
+}
+
 /** Tools backdate certificates, so their dates do not show every renewal. */
-function replacedFiles(state: ClusterState): Unchecked[] {
+function replacedFiles(state: Facts): Unchecked[] {
   const old = peersIn(state).filter(({ own, isRenewed }) => own.beginsAt && !isRenewed);
   const what = `whether the peer certificates or trusted authorities of ${nameList(old)} were replaced since their start: only a restart shows that new ones work`;
   return old.length > 0 ? [{ name: 'certificate-files', what, isUsual: true }] : [];
 }
 
-function force({ members }: ClusterState): Unchecked {
-  const hasFlags = members.every((member) => member.flags ?? member.commandLine);
-  const what = `whether a ${hasFlags ? '' : 'flag, '}variable or file sets \`force-new-cluster\`, with which a member forms a separate cluster when it restarts${hint(members)}`;
+function force(state: Facts): Unchecked {
+  const hasFlags = state.members.every((member) => member.flags ?? member.commandLine.value);
+  const what = `whether a ${hasFlags ? '' : 'flag, '}variable or file sets \`force-new-cluster\`, with which a member forms a separate cluster when it restarts${hint(state)}`;
   return { name: 'own-cluster', what, isUsual: true };
 }
 
-function unreadMachines({ members }: ClusterState): Unchecked[] {
-  const unread = members.filter(({ hasUnreadMachine }) => hasUnreadMachine);
+function machines(state: Facts): Unchecked[] {
+  const unread = unreadMachines(state);
   const what = `whether ${nameList(unread)} would come back from a restart: drill could not read the settings and files. Check that the cluster file names the right host or container`;
   return unread.length === 0 ? [] : [{ name: 'machines', what, isUsual: false }];
 }
 
-const hint = (members: ClusterState['members']): string =>
-  members.some(({ hasUnreadMachine }) => hasUnreadMachine) ? '' : '. `--on` checks this';
-
-const hidesUsers = ({ members }: ClusterState): boolean =>
-  members.some(({ hidesUsersOrLeases }) => hidesUsersOrLeases);
-
-const haveRevisions = ({ members }: ClusterState): boolean =>
-  members.every(({ differsFrom }) => differsFrom);
-
-/** Whether all members report their connections, and only their versions leave a doubt. */
-const hidesHeartbeats = ({ members }: ClusterState): boolean =>
-  peerLinks(members.map((member) => ({ ...member, version: '' }))).every(
-    ({ state }) => state === 'connected',
-  );
+const hint = ({ namesMachines }: Facts): string => (namesMachines ? '' : '. `--on` checks this');
 
 /** `to`, and newer releases of members: these may have flags and data that `to` refuses. */
-const unknownReleases = ({ members }: ClusterState, to: string): Unchecked[] =>
+const unknownReleases = ({ members }: Facts, to: string): Unchecked[] =>
   [...new Set([to, ...members.map(({ version }) => version)])]
     .filter((version) => version !== '' && gte(version, to) && !isKnownRelease(version))
     .map((version) => {
@@ -119,12 +125,13 @@ const unknownReleases = ({ members }: ClusterState, to: string): Unchecked[] =>
     });
 
 /** etcd reports at most its command line. The rest can be checked only if the machines of the members are known. */
-function flags({ members }: ClusterState, to: string): Unchecked[] {
+function flags(state: Facts, to: string): Unchecked[] {
+  const { members } = state;
   const unread = members.filter((member) => member.version !== '' && member.flags === undefined);
   const refused = [...new Set(unread.flatMap(({ version }) => flagsUnknownTo(to, version)))];
   const isOtherMinor = unread.some(({ version }) => minorOf(version) !== minorOf(to));
   if (refused.length === 0 && !isOtherMinor) return [];
-  const silent = unread.filter(({ commandLine }) => commandLine === undefined);
+  const silent = unread.filter(({ commandLine }) => commandLine.value === undefined);
   const what =
     silent.length > 0
       ? `flags of ${nameList(silent)}`
@@ -136,14 +143,14 @@ function flags({ members }: ClusterState, to: string): Unchecked[] {
   return [
     {
       name: 'flags',
-      what: `the ${what}, which etcd does not report${named && known}${hint(members)}`,
+      what: `the ${what}, which etcd does not report${named && known}${hint(state)}`,
       isUsual: !isOtherMinor,
     },
   ];
 }
 
 /** Only the new release itself knows all that it refuses. Where settings are unread, `flags` says more. */
-function values({ members }: ClusterState, to: string): Unchecked[] {
+function values({ members }: Facts, to: string): Unchecked[] {
   const what = `whether ${to} accepts every value and combination of the settings: drill knows the common refusals. Change one member first`;
   const isNew = members.some(
     (each) => each.flags !== undefined && each.version && minorOf(each.version) !== minorOf(to),
@@ -152,44 +159,40 @@ function values({ members }: ClusterState, to: string): Unchecked[] {
 }
 
 /** Even patch releases change the version of Go, and each refuses more certificates. */
-function newGo({ members, certificates = [] }: ClusterState, to: string): Unchecked[] {
+function newGo({ members, certificates }: Facts, to: string): Unchecked[] {
   const what = `whether ${to} accepts the certificates: a newer Go refuses more, and drill knows only the common cases. Change one member first`;
   const isOpen =
-    certificates.some(({ endsAt }) => endsAt) &&
+    certificates.value?.some(({ endsAt }) => endsAt) &&
     members.some(({ version }) => version && !gte(version, to));
   return isOpen ? [{ name: 'new-go', what, isUsual: true }] : [];
 }
 
-function editedUnits(state: ClusterState): Unchecked[] {
-  const what = hiddenNextStart(state);
-  if (what !== undefined) return [{ name: 'unit-files', what, isUsual: false }];
+function nextStart(state: Facts): Unchecked[] {
+  const [edited] = editedUnits(state);
+  if (edited) return [{ name: 'unit-files', what: edited.what, isUsual: false }];
   const unread = withUnreadStart(state);
   const same = `whether ${nameList(unread)} would start with the same flags and variables again: drill read those of the running etcd`;
   return unread.length === 0 ? [] : [{ name: 'next-start', what: same, isUsual: true }];
 }
 
 /** The rules read the new file, but know only some of its keys. */
-function editedFiles(state: ClusterState): Unchecked[] {
-  const edited = editedIn(state, 'fileChangedAtMs');
+function editedFiles(state: Facts): Unchecked[] {
+  const edited = state.members.filter(hasEditedFile);
   const what = `whether ${nameList(edited)} can start with the configuration file, which seems to have changed since the last start`;
   return edited.length === 0 ? [] : [{ name: 'config-file', what, isUsual: false }];
 }
 
-function doubtfulStarts(state: ClusterState): Unchecked[] {
-  const what = doubtsIn(state);
-  return what === undefined ? [] : [{ name: 'restart', what, isUsual: false }];
-}
-
 /** The program may also be replaced inside the container. */
-function volumes({ members }: ClusterState): Unchecked[] {
+function volumes({ members }: Facts): Unchecked[] {
   const bare = members.filter(({ hasNoVolume }) => hasNoVolume);
   const what = `whether the data of ${nameList(bare)} survives the change: it is in no named volume, so a new container may start without it`;
   return bare.length === 0 ? [] : [{ name: 'volumes', what, isUsual: false }];
 }
 
-function dataFiles({ members }: ClusterState): Unchecked[] {
+function dataFiles(state: Facts): Unchecked[] {
+  const { members } = state;
   const hidden = members.filter(({ hidesFiles }) => hidesFiles);
-  const blind = `whether the members would find their data and settings at the next start${hint(members)}`;
+  const blind = `whether the members would find their data and settings at the next start${hint(state)}`;
   if (members.every(({ settings, hidesFiles }) => settings === undefined && !hidesFiles))
     return [{ name: 'data-files', what: blind, isUsual: true }];
   const what = `whether ${nameList(hidden)} would find all files and free space at the next start: drill sees only part of that in k3s, in an image without a shell, and in folders that are closed to it`;
@@ -197,14 +200,14 @@ function dataFiles({ members }: ClusterState): Unchecked[] {
 }
 
 /** etcd reads them only when it starts. */
-function tokenKeys({ members }: ClusterState): Unchecked[] {
+function tokenKeys({ members }: Facts): Unchecked[] {
   const signing = members.filter((each) => settingOf(each, 'auth-token')?.includes('-key='));
   const what = `whether ${nameList(signing)} can still read the key files in \`--auth-token\`: etcd does not start without them`;
   return signing.length === 0 ? [] : [{ name: 'token-keys', what, isUsual: true }];
 }
 
 /** 3.3 asks for them only with `--client-cert-auth`. */
-function clientCertificates({ members }: ClusterState, to: string): Unchecked[] {
+function clientCertificates({ members }: Facts, to: string): Unchecked[] {
   const open = members.filter(
     (each) =>
       each.version.startsWith('3.3.') &&
@@ -218,12 +221,12 @@ function clientCertificates({ members }: ClusterState, to: string): Unchecked[] 
     : [];
 }
 
-const downgrade = (state: ClusterState, to: string): Unchecked[] =>
+const downgrade = (state: Facts, to: string): Unchecked[] =>
   state.isDowngradeUnknown && minorOf(to) > 4
     ? [{ name: 'downgrade', what: hiddenDowngrade(state), isUsual: false }]
     : [];
 
-function hiddenV2Keys({ v2Keys, clusterVersion }: ClusterState, to: string): Unchecked[] {
+function hiddenV2Keys({ v2Keys, clusterVersion }: Facts, to: string): Unchecked[] {
   const what = `keys of the v2 API whose names begin with \`_\`, which etcd does not list. ${to} serves them only with \`--enable-v2\``;
   return (v2Keys === 'unknown' || v2Keys === 'served') && turnsV2Off(clusterVersion, to)
     ? [{ name: 'v2-data', what, isUsual: true }]
@@ -231,7 +234,7 @@ function hiddenV2Keys({ v2Keys, clusterVersion }: ClusterState, to: string): Unc
 }
 
 /** Before 3.5.5, etcd writes entries that it cannot read at its next start. */
-function largeEntries({ members }: ClusterState, to: string): Unchecked[] {
+function largeEntries({ members }: Facts, to: string): Unchecked[] {
   const allowing = members.filter(
     (each) => Number(settingOf(each, 'max-request-bytes')) >= 10 * 1024 ** 2,
   );
@@ -248,7 +251,7 @@ function staleMembers(to: string): Unchecked[] {
 }
 
 /** 3.5 and older ignore, and keep, the marks that a newer version left in their data. */
-function newerData({ clusterVersion }: ClusterState, to: string): Unchecked[] {
+function newerData({ clusterVersion }: Facts, to: string): Unchecked[] {
   const what = `whether the data came from a backup of etcd 3.${minorOf(to) + 1} or later, with which ${to} may not start: \`drill rehearse\` of a new backup tells`;
   const isOpen = minorOf(clusterVersion) < minorOf(to) && [5, 6].includes(minorOf(to));
   return isOpen ? [{ name: 'newer-data', what, isUsual: true }] : [];
@@ -257,7 +260,7 @@ function newerData({ clusterVersion }: ClusterState, to: string): Unchecked[] {
 /** What clients may rely on, by the minor version that ends it. */
 const endedIn = { 4: 'the path `/v3alpha`', 6: 'a peer port' };
 
-const oldClients = ({ clusterVersion }: ClusterState, to: string): Unchecked[] =>
+const oldClients = ({ clusterVersion }: Facts, to: string): Unchecked[] =>
   Object.entries(endedIn)
     .filter(([minor]) => minorOf(clusterVersion) < Number(minor) && Number(minor) <= minorOf(to))
     .map(([, way]) => ({
@@ -267,7 +270,7 @@ const oldClients = ({ clusterVersion }: ClusterState, to: string): Unchecked[] =
     }));
 
 /** A promoted member repairs its record when it starts, but only on members that have the fix by then. */
-function oldPromotions(state: ClusterState, to: string): Unchecked[] {
+function oldPromotions(state: Facts, to: string): Unchecked[] {
   const { members } = state;
   const isOpen =
     minorOf(to) >= 6 &&
@@ -280,19 +283,21 @@ function oldPromotions(state: ClusterState, to: string): Unchecked[] {
   return isOpen ? [{ name: 'promoted-learners', what, isUsual: false }] : [];
 }
 
-function revocationLists(state: ClusterState, to: string): Unchecked[] {
+function revocationLists(state: Facts, to: string): Unchecked[] {
   const reading = gaining(state, to, 'refusal of old revocation lists').filter(hasRevocationList);
   const what = `the format of the files in \`--client-crl-file\` and \`--peer-crl-file\` of ${nameList(reading)}. ${to} refuses every connection unless they are DER, and of version 2: check that \`openssl crl -inform DER -in FILE -noout -text\` shows \`Version 2\`, and that the file does not begin with \`-----BEGIN\``;
   return reading.length > 0 ? [{ name: 'revocation-lists', what, isUsual: false }] : [];
 }
 
 /** etcd parses its whole file, which may be another one than `--cacert`. */
-function unusedAuthorities(state: ClusterState, to: string): Unchecked[] {
+function unusedAuthorities(state: Facts, to: string): Unchecked[] {
   const isRefused =
-    state.certificates?.some(({ hasNegativeSerialInFile }) => hasNegativeSerialInFile) &&
+    state.certificates.value?.some(
+      (each) => each.role === 'spare-authority' && (each.hasNegativeSerial || each.rareFeature),
+    ) &&
     (['refusal of negative serial numbers', 'refusal of repeated policies'] as const).some(
       (refusal) => gaining(state, to, refusal).length > 0,
     );
-  const what = `whether members have the unused certificate in \`--cacert\` that has a negative serial number, a repeated policy, or a critical key identifier or issuer address. ${to} may not start with it: remove it from their files, and from \`--cacert\``;
+  const what = `whether members have the unused certificate in \`--cacert\` that has a negative serial number or a rare extension. ${to} may not start with it: remove it from their files, and from \`--cacert\``;
   return isRefused ? [{ name: 'negative-serials', what, isUsual: false }] : [];
 }

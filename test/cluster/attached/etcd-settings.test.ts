@@ -6,7 +6,8 @@ import { specOf } from '../../../src/cli/shared-cluster.ts';
 import { timeoutsOf } from '../../../src/cluster/attached/member-timeouts.ts';
 import type { SurveyedMember } from '../../../src/cluster/attached/survey.ts';
 import type { FaultTarget } from '../../../src/cluster/fault.ts';
-import type { ClusterState } from '../../../src/etcd/diagnosis/state.ts';
+import { factsOf as upgradeFacts } from '../../../src/etcd/upgrade/rule.ts';
+import { cluster } from '../../fixtures/cluster-state.ts';
 import { removedFlags } from '../../../src/etcd/upgrade/rules/removed-flags.ts';
 import { conflictingSettings } from '../../../src/etcd/upgrade/rules/conflicting-settings.ts';
 import { wrongTypes } from '../../../src/etcd/upgrade/rules/wrong-types.ts';
@@ -108,8 +109,8 @@ test.for([
   [['etcd', '--v2-deprecation=write-only'], [], undefined, 0],
 ] as const)('%j, %j and %j stop the upgrade to 3.6: %i', ([command, variables, file, found]) => {
   const flags = namesIn({ command, environment: variables, ...(file && { file }) });
-  const members = [{ name: 'm1', flags }] as unknown as ClusterState['members'];
-  expect(removedFlags({ members } as ClusterState, '3.6.17')).toHaveLength(found);
+  const facts = upgradeFacts(cluster({ m1: { machine: { flags } } }));
+  expect(removedFlags(facts, '3.6.17')).toHaveLength(found);
 });
 
 test.for([
@@ -422,7 +423,7 @@ test.for([
   [['ETCD_FEATURE_GATES= InitialCorruptCheck = true ,AllBeta=0,'], undefined],
 ] as const)('3.5 ignores %j, and 3.6 objects to: %s', ([variables, why]) => {
   const settings = settingsOf({ command: ['etcd'], environment: variables });
-  const state = { members: [{ name: 'm1', settings }] } as unknown as ClusterState;
+  const state = upgradeFacts(cluster({ m1: { machine: { settings } } }));
   expect([wrongTypes, conflictingSettings].flatMap((rule) => rule(state, '3.6.16'))).toMatchObject(
     why ? [{ why: expect.stringContaining(why) as string }] : [],
   );

@@ -15,7 +15,6 @@ const keys = {
   rsa: generateKeyPairSync('rsa', { modulusLength: 2048 }),
   ec: generateKeyPairSync('ec', { namedCurve: 'P-256' }),
   ed25519: generateKeyPairSync('ed25519'),
-  ed448: generateKeyPairSync('ed448'),
 };
 
 /** Runs `openssl req` with the key of an authority, and another one for a member. */
@@ -31,65 +30,43 @@ function issuer(folder: string, kind: keyof typeof keys) {
     const role = name === 'ca' ? '-addext basicConstraints=CA:TRUE' : '-CA ca.pem -CAkey ca.key';
     const words = `req -x509 -key ${name}.key -subj /CN=${name} ${role} ${flags}`
       .split(' ')
-      .filter(Boolean)
-      .map((word) => word.replace('␣', ' '));
+      .filter(Boolean);
     const pem = execFileSync('openssl', words, { cwd: folder, stdio: 'pipe' });
     written(folder, pem, `${name}.pem`);
     return new X509Certificate(pem);
   };
 }
 
-const pss = '-sigopt rsa_padding_mode:pss -sigopt rsa_pss_saltlen';
-
 test.each([
-  ['rsa', '-sha256', false],
-  ['rsa', '-sha512', false],
-  ['rsa', '-sha224', true],
-  ['rsa', '-sha3-256', true],
-  ['rsa', `-sha256 ${pss}:32`, false],
-  ['rsa', `-sha384 ${pss}:48`, false],
-  ['rsa', `-sha512 ${pss}:64`, false],
-  ['rsa', `-sha256 ${pss}:max`, true],
-  ['rsa', `-sha256 ${pss}:32 -sigopt rsa_mgf1_md:sha384`, true],
-  ['ec', '-sha384', false],
-  ['ec', '-sha224', true],
-  ['ed25519', '', false],
-  ['ed448', '', true],
-] as const)('Go refuses a signature by %s with %s: %s', (kind, flags, isRefused) => {
-  using folder = temporaryFolder();
-  const issue = issuer(folder.path, kind);
-  const [ca, own] = [issue('ca', flags), issue('own', flags)];
-  expect(certificatePath([own], [ca]).flaw ?? '').toMatch(isRefused ? /signature/ : /^$/);
-  // Nobody verifies the signature of a root, or of a trusted certificate.
-  expect(certificatePath([ca], []).flaw).toBeUndefined();
-  expect(certificatePath([own], [own]).flaw).toBeUndefined();
-});
-
-test.each(['-config printable', '-subj /CN=CA', '-subj /CN=ca␣'])(
-  'Go refuses the renewal of an authority that was made with %s',
-  (flags) => {
+  ['rsa', '-sha256', undefined],
+  ['ec', '-sha384', undefined],
+  ['ed25519', '', undefined],
+  ['ec', '-sha224', 'a signature of the kind ecdsa-with-SHA224'],
+  ['ec', '-addext nameConstraints=permitted;DNS:corp.example', 'name constraints'],
+  ['ec', '-addext subjectKeyIdentifier=critical,hash', 'the critical extension 2.5.29.14'],
+  ['ec', '-addext certificatePolicies=1.2.3,1.2.3', 'the same policy twice'],
+] as const)(
+  'an authority with a key of %s and "%s" has the rare feature: %s',
+  async (kind, flags, rare) => {
     using folder = temporaryFolder();
-    const issue = issuer(folder.path, 'ec');
-    const [ca, own] = [issue('ca', flags), issue('own')];
-    const renewed = issue('ca', '-days 900');
-    expect(certificatePath([own], [renewed]).flaw).toContain('encoded differently');
-    expect(certificatePath([own], [renewed, ca])).toMatchObject({
-      flaw: undefined,
-      path: [own, ca],
-    });
+    const issue = issuer(folder.path, kind);
+    const ca = Buffer.from(issue('ca', flags).toString());
+    const cert = issue('own').toString();
+    await using server = createServer({ cert, key: readFileSync(join(folder.path, 'own.key')) });
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+    const [found] = await readCertificates([{ member: 'm1', address, tls: { ca } }]);
+    expect([found?.isSigned, found?.rareFeature]).toEqual([true, rare]);
   },
 );
 
-test('a signature that Go does not know is a flaw, whichever authority clients trust', async () => {
+test('Go refuses the renewal of an authority whose name another tool has encoded', () => {
   using folder = temporaryFolder();
   const issue = issuer(folder.path, 'ec');
-  issue('ca');
-  const cert = issue('own', '-sha224').toString();
-  await using server = createServer({ cert, key: readFileSync(join(folder.path, 'own.key')) });
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
-  const [found] = await readCertificates([{ member: 'm1', address, tls: {} }]);
-  expect(found?.chainFlaw).toContain('signature');
+  const [ca, own] = [issue('ca', '-config printable'), issue('own')];
+  const renewed = issue('ca', '-days 900');
+  expect(certificatePath([own], [renewed]).flaw).toContain('encoded differently');
+  expect(certificatePath([own], [renewed, ca])).toMatchObject({ flaw: undefined, path: [own, ca] });
 });
 
 test.each([

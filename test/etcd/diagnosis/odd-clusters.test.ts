@@ -109,7 +109,7 @@ test('a member does not answer if it refuses new connections, although open ones
   await once(firewall.listen(0, '127.0.0.1'), 'listening');
   members[2] = { urls: [`http://127.0.0.1:${(firewall.address() as AddressInfo).port}`] };
   const { state } = await readCluster(cluster.at(1), { watchMs: 1 });
-  expect(state.members.map(({ id }) => id)).toEqual(['1', '2', undefined]);
+  expect(state.members.map(({ status }) => 'value' in status)).toEqual([true, true, false]);
 });
 
 test('a balancer that moves to another member does not hide the one that failed', async () => {

@@ -6,7 +6,6 @@ import { connect, createServer } from 'node:tls';
 import 'reflect-metadata';
 import {
   BasicConstraintsExtension,
-  CertificatePolicyExtension,
   ExtendedKeyUsage,
   ExtendedKeyUsageExtension,
 } from '@peculiar/x509';
@@ -15,8 +14,6 @@ import { createAuthority } from '../../../src/cluster/pods/authority.ts';
 import { tlsTo } from '../../../src/etcd/connection.ts';
 import { isFor } from '../../../src/etcd/diagnosis/certificate-fields.ts';
 import { readCertificates, refusedAt } from '../../../src/etcd/diagnosis/read-certificates.ts';
-import { unusedAuthority } from '../../../src/etcd/diagnosis/certificate-remedies.ts';
-import { uncheckedCertificates } from '../../../src/etcd/diagnosis/rules/certificates.ts';
 import {
   automaticCertificate,
   certificateByIntermediate,
@@ -35,27 +32,28 @@ test('of several authorities, only the one that signed matters', async () => {
   const ca = Buffer.concat([old.ca, Buffer.from('\n'), current.ca]);
   const endsAt = (pem: Buffer) => new X509Certificate(pem).validToDate.toISOString();
   const authority = (pem: Buffer) => ({
-    whose: 'the certificate of the authority',
+    role: 'authority',
     beginsAt: new X509Certificate(pem).validFromDate.toISOString(),
     endsAt: endsAt(pem),
   });
-  expect(await readCertificates([{ member: 'm1', address, tls: { ca, ...own } }])).toEqual([
-    { whose: 'the certificate of m1', endsAt: endsAt(own.cert) },
-    { whose: 'the client certificate', endsAt: endsAt(own.cert) },
-    { ...authority(current.ca), unusedEndsAt: endsAt(old.ca) },
+  expect(await readCertificates([{ member: 'm1', address, tls: { ca, ...own } }])).toMatchObject([
+    { role: 'server', endsAt: endsAt(own.cert) },
+    { role: 'client', endsAt: endsAt(own.cert) },
+    authority(current.ca),
+    { ...authority(old.ca), role: 'spare-authority' },
   ]);
   const peerUrls = [`https://${address}`];
   const peer = { id: '1', name: 'm1', peerUrls, clientUrls: [], isLearner: false };
   const away = { ...peer, name: 'm2', peerUrls: ['https://127.0.0.1:1'] };
-  expect(await readCertificates([], [peer, away])).toEqual([
+  expect(await readCertificates([], [peer, away])).toMatchObject([
     {
-      whose: 'the peer certificate of m1',
+      role: 'peer',
       beginsAt: new X509Certificate(own.cert).validFromDate.toISOString(),
       endsAt: endsAt(own.cert),
       commonName: 'server',
       issuers: [{ name: new X509Certificate(own.cert).issuer }],
     },
-    { whose: 'the peer certificate of m2' },
+    { role: 'peer' },
   ]);
 });
 
@@ -70,7 +68,7 @@ test('finds a peer certificate that was copied from another member', async () =>
   expect(await readCertificates([], [peer])).toMatchObject([{ onlyFor: 'IP Address:10.0.0.1' }]);
   // Only the first address is asked for the certificate.
   const moving = { ...peer, peerUrls: [...peerUrls, 'https://10.0.0.1:2380'] };
-  expect((await readCertificates([], [moving]))[0]).not.toHaveProperty('onlyFor');
+  expect((await readCertificates([], [moving]))[0]?.onlyFor).toBeUndefined();
 });
 
 test('a common name does not stand for an address, as in Go', async () => {
@@ -92,7 +90,7 @@ test('finds a port that cannot load its certificate', async () => {
   const peerUrls = [`https://127.0.0.1:${(server.address() as AddressInfo).port}`];
   const peer = { id: '1', name: 'm1', peerUrls, clientUrls: [], isLearner: false };
   expect(await readCertificates([], [peer])).toEqual([
-    { whose: 'the peer certificate of m1', isUnusable: true },
+    { role: 'peer', member: 'm1', isUnusable: true },
   ]);
 });
 
@@ -121,10 +119,10 @@ test('an intermediate authority counts, and is enough to trust a member', async 
   const address = `127.0.0.1:${port}`;
   const tls = { ca: root.ca, ...chain };
   expect(await readCertificates([{ member: 'm1', address, tls }])).toMatchObject([
-    { whose: 'the certificate of m1', endsAt: '2100-01-01T00:00:00.000Z' },
-    { whose: 'the client certificate', endsAt: '2100-01-01T00:00:00.000Z' },
-    { whose: 'the certificate of an intermediate authority', endsAt: endsAt.toISOString() },
-    { whose: 'the certificate of the authority' },
+    { role: 'server', endsAt: '2100-01-01T00:00:00.000Z' },
+    { role: 'client', endsAt: '2100-01-01T00:00:00.000Z' },
+    { role: 'intermediate', endsAt: endsAt.toISOString() },
+    { role: 'authority' },
   ]);
   // As for etcdctl.
   const socket = connect({ host: '127.0.0.1', port, ...tlsTo(address, { ca: intermediate }) });
@@ -192,8 +190,8 @@ test('an authority that was renewed with the same key ends with its newest certi
   const ends = ['2020-01-01T00:00:00.000Z', '2049-01-01T00:00:00.000Z'];
   const ca = Buffer.concat(await Promise.all(ends.map((end) => renewedUntil(root, new Date(end)))));
   expect(await readCertificates([{ member: 'm1', address, tls: { ca } }])).toMatchObject([
-    { whose: 'the certificate of m1' },
-    { whose: 'the certificate of the authority', endsAt: ends[1] },
+    { role: 'server' },
+    { role: 'authority', endsAt: ends[1] },
   ]);
 });
 
@@ -217,21 +215,20 @@ test('reads the announced port of a member that was named by a plain one', async
   const clientUrls = [`https://127.0.0.1:${(server.address() as AddressInfo).port}`];
   const info = { id: '1', name: 'm1', peerUrls: [], clientUrls, isLearner: false };
   const readAt = (address: string) => readCertificates([{ member: 'm1', address }], [info]);
-  const whose = 'the certificate of m1';
   const endsAt = new X509Certificate(own.cert).validToDate.toISOString();
-  expect(await readAt('127.0.0.1:1')).toEqual([{ whose, endsAt, isSigned: false }]);
-  const state = { members: [], certificates: await readAt('127.0.0.1:1') } as never;
-  expect(uncheckedCertificates(state)).toMatchObject([{ name: 'server-authority' }]);
+  expect(await readAt('127.0.0.1:1')).toMatchObject([{ role: 'server', endsAt }]);
   const address = new URL(clientUrls[0]!).host;
   const unverified = { member: 'm1', address, tls: { rejectUnauthorized: false } } as const;
   expect(await readCertificates([unverified], [info])).toEqual(await readAt('127.0.0.1:1'));
   // The announced address is that of another machine's loopback.
-  expect(await readAt('m1.invalid:1')).toEqual([{ whose }]);
+  expect(await readAt('m1.invalid:1')).toEqual([
+    { role: 'server', member: 'm1', isUnusable: false },
+  ]);
 });
 
 test.each([
   ['SHA-1', true],
-  ['SHA-256', undefined],
+  ['SHA-256', false],
 ])('tells whether a certificate with %s has a weak signature', async (hash, hasSha1) => {
   const root = await createAuthority('root');
   const own = await certificateByIntermediate(root, new Date('2099-01-01'), hash);
@@ -244,37 +241,7 @@ test.each([
   const address = new URL(peerUrls[0]!).host;
   expect((await readCertificates([{ member: 'm1', address, tls: {} }]))[0]?.hasSha1).toBe(hasSha1);
   const [, client] = await readCertificates([{ member: 'm1', address: '127.0.0.1:1', tls: own }]);
-  expect([client?.whose, client?.hasSha1]).toEqual(['the client certificate', hasSha1]);
-});
-
-test.each([
-  ['both authorities', ['old', 'new'], true],
-  ['only the old one', ['old'], false],
-  ['the old one and an unused one', ['old', 'unused'], false],
-  ['none that it lists', [], undefined],
-] as const)('a rotation in which m1 trusts %s', async (_, trusted, isInRotation) => {
-  const authorities = {
-    old: await createAuthority('old'),
-    new: await createAuthority('new'),
-    unused: await createAuthority('unused'),
-  };
-  await using servers = new AsyncDisposableStack();
-  const start = async (
-    name: string,
-    by: 'old' | 'new',
-    trusts: readonly (keyof typeof authorities)[],
-  ) => {
-    const own = await authorities[by].issue({ commonName: name, hosts: ['127.0.0.1'] });
-    const ca = trusts.map((each) => authorities[each].ca);
-    const server = servers.use(createServer({ ...own, ca, requestCert: true }));
-    await once(server.listen(0, '127.0.0.1'), 'listening');
-    const peerUrls = [`https://127.0.0.1:${(server.address() as AddressInfo).port}`];
-    return { id: name, name, peerUrls, clientUrls: [], isLearner: false };
-  };
-  const peers = [await start('m1', 'old', trusted), await start('m2', 'new', ['old', 'new'])];
-  const [, renewed] = await readCertificates([], peers);
-  expect(renewed).toMatchObject({ commonName: 'm2' });
-  expect(renewed?.isInRotation).toBe(isInRotation);
+  expect([client?.role, client?.hasSha1]).toEqual(['client', hasSha1]);
 });
 
 /** Of a member that shows this certificate on both ports. */
@@ -296,7 +263,9 @@ test.each([
   const own = await root.issue({ commonName: 'm1', hosts: ['127.0.0.1'] });
   const old = await renewedUntil(isSent ? root : await createAuthority('root'), new Date(1000));
   expect(
-    await readWithChain(own, isSent ? [old] : [], isSent ? [root.ca] : [old, root.ca]),
+    (await readWithChain(own, isSent ? [old] : [], isSent ? [root.ca] : [old, root.ca])).filter(
+      ({ role }) => role !== 'spare-authority',
+    ),
   ).toMatchObject([
     { isSigned: true },
     { endsAt: new X509Certificate(root.ca).validToDate.toISOString() },
@@ -341,7 +310,7 @@ test('a root in a chain is only a copy of the one that members trust', async () 
   const peerUrls = [`https://127.0.0.1:${(server.address() as AddressInfo).port}`];
   const peer = { id: '1', name: 'm1', peerUrls, clientUrls: [], isLearner: false };
   const [, copy] = await readCertificates([], [peer]);
-  expect(copy).toMatchObject({ whose: 'the certificate of a root authority', isCopy: true });
+  expect(copy).toMatchObject({ role: 'copy' });
 });
 
 test('a peer certificate is valid only once its intermediate authority is', async () => {
@@ -363,20 +332,6 @@ test('a peer certificate is valid only once its intermediate authority is', asyn
 });
 
 test.each([
-  [['1.2.3.4', '1.2.3.4'], true],
-  [['1.2.3.4', '1.2.3.5'], undefined],
-])('tells whether the policies %j repeat', async (policies, hasRepeatedPolicy) => {
-  const root = await createAuthority('root');
-  const own = await certificateByIntermediate(root, new Date('2099-01-01'), 'SHA-256', [
-    new BasicConstraintsExtension(true, undefined, true),
-    new CertificatePolicyExtension(policies),
-  ]);
-  const found = await readWithChain(own, [own.intermediate], [root.ca]);
-  const intermediate = found.filter(({ whose }) => whose.includes('intermediate'));
-  expect(intermediate.map((each) => each.hasRepeatedPolicy)).toEqual([hasRepeatedPolicy]);
-});
-
-test.each([
   [1, 86_400_000],
   [90, undefined],
 ])('tells whether %d days are a short lifetime', async (days, lifetimeMs) => {
@@ -384,7 +339,7 @@ test.each([
   const validity = { notBefore: new Date(0), notAfter: new Date(days * 86_400_000) };
   const own = await root.issue({ commonName: 'm1', validity });
   const [, client] = await readCertificates([{ member: 'm1', address: '127.0.0.1:1', tls: own }]);
-  expect([client?.whose, client?.lifetimeMs]).toEqual(['the client certificate', lifetimeMs]);
+  expect([client?.role, client?.lifetimeMs]).toEqual(['client', lifetimeMs]);
 });
 
 test.each([
@@ -427,7 +382,7 @@ test.for([
     const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
     const ca = await renewedUntil(root, new Date('2100-01-01'));
     const found = await readCertificates([{ member: 'm1', address, tls: { ca } }]);
-    expect(found.filter(({ whose }) => whose.includes('intermediate'))).toMatchObject([
+    expect(found.filter(({ role }) => role === 'intermediate')).toMatchObject([
       { endsAt: `${counts}T00:00:00.000Z` },
     ]);
   },
@@ -444,8 +399,8 @@ test('an intermediate that a port sends counts, although `--cacert` has a renewe
   const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
   const ca = Buffer.concat([own.renewed, root.ca]);
   const found = await readCertificates([{ member: 'm1', address, tls: { ca } }]);
-  expect(found.filter(({ whose }) => whose.includes('intermediate'))).toMatchObject([
-    { endsAt: '2040-01-01T00:00:00.000Z', isCopy: true },
+  expect(found.filter(({ role }) => role === 'copy')).toMatchObject([
+    { endsAt: '2040-01-01T00:00:00.000Z' },
   ]);
 });
 
@@ -470,8 +425,7 @@ test('a renewed root does not count if it allows no intermediate authority', asy
   const own = await certificateByIntermediate(root, end, 'SHA-256', [mayIssue]);
   const ca = [await renewedUntil(root, new Date('2040-01-01')), await renewedUntil(root, end, 0)];
   const found = await readWithChain(own, [own.intermediate], ca);
-  expect(found.at(-1)).toMatchObject({
-    whose: 'the certificate of the authority',
+  expect(found.find(({ role }) => role === 'authority')).toMatchObject({
     endsAt: '2040-01-01T00:00:00.000Z',
   });
 });
@@ -481,31 +435,10 @@ test('the renewed root counts, even if an intermediate authority ends before the
   const own = await certificateByIntermediate(root, new Date('2039-01-01'), 'SHA-256', [mayIssue]);
   const ca = await Promise.all(['2040', '2049'].map((year) => renewedUntil(root, new Date(year))));
   const found = await readWithChain(own, [own.intermediate], ca);
-  expect(found.filter(({ whose }) => whose === 'the certificate of the authority')).toMatchObject([
+  expect(found.filter(({ role }) => role === 'authority')).toMatchObject([
     { endsAt: '2049-01-01T00:00:00.000Z' },
   ]);
 });
-
-test.for([
-  [3, 1],
-  [-3, 1],
-  [300, 0],
-  [-300, 0],
-] as const)(
-  'another authority in `--cacert` that ends in %d days has %d warnings',
-  async ([days, count]) => {
-    const [root, other] = [await createAuthority('root'), await createAuthority('applications')];
-    await using server = createServer(await root.issue({ commonName: 's', hosts: ['127.0.0.1'] }));
-    await once(server.listen(0, '127.0.0.1'), 'listening');
-    const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
-    const ca = Buffer.concat([
-      root.ca,
-      await renewedUntil(other, new Date(Date.now() + days * 86_400_000)),
-    ]);
-    const found = await readCertificates([{ member: 'm1', address, tls: { ca } }]);
-    expect(unusedAuthority(found, Date.now() + 14 * 86_400_000)).toHaveLength(count);
-  },
-);
 
 test('an outdated `--cacert` that signed nothing is not the authority of the cluster', async () => {
   const [root, old] = [await createAuthority('root'), await createAuthority('old')];
@@ -514,7 +447,8 @@ test('an outdated `--cacert` that signed nothing is not the authority of the clu
   const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
   const tls = { ca: old.ca, rejectUnauthorized: false } as const;
   expect(await readCertificates([{ member: 'm1', address, tls }])).toMatchObject([
-    { whose: 'the certificate of m1', isSigned: false },
+    { role: 'server', isSigned: false },
+    { role: 'spare-authority' },
   ]);
 });
 
@@ -526,7 +460,7 @@ test('an intermediate authority that only the client sends is part of its certif
   const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
   const tls = { ca: root.ca, cert: Buffer.concat([cert, intermediate]), key };
   const found = await readCertificates([{ member: 'm1', address, tls }]);
-  expect(found.map(({ whose }) => whose)).toContain("the client certificate's issuer");
+  expect(found.map(({ role }) => role)).toContain('client-issuer');
 });
 
 test('tells whether peers rely on an intermediate authority, or only clients', async () => {
@@ -539,8 +473,8 @@ test('tells whether peers rely on an intermediate authority, or only clients', a
   const peer = { id: '1', name: 'm1', peerUrls, clientUrls: [], isLearner: false };
   expect((await readCertificates([], [peer]))[1]).toHaveProperty('isOfPeers', true);
   const [, ofClients] = await readCertificates([{ member: 'm1', address, tls: { ca: root.ca } }]);
-  expect(ofClients).toMatchObject({ whose: 'the certificate of an intermediate authority' });
-  expect(ofClients).not.toHaveProperty('isOfPeers');
+  expect(ofClients).toMatchObject({ role: 'intermediate' });
+  expect(ofClients?.isOfPeers).toBe(false);
 });
 
 test('tells when a server certificate begins, if it has not yet', async () => {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { createAuthority } from '../../../src/cluster/pods/authority.ts';
-import { diagnose, rules } from '../../../src/etcd/diagnosis/diagnose.ts';
+import { diagnose } from '../../../src/etcd/diagnosis/diagnose.ts';
 import { readCluster } from '../../../src/etcd/diagnosis/read-cluster.ts';
 import {
   AlarmResponseSchema,
@@ -260,7 +260,7 @@ test.each([1, 3])('finds that only m%i has authentication off', async (id) => {
   expect(diagnose(state, ['different-data']).findings).toMatchObject([
     { severity: 'failure', why: expect.stringContaining(`is off on m${id},`) as string },
   ]);
-  expect(rules.authentication(state)).not.toHaveProperty('passed');
+  expect(diagnose(state, ['authentication']).passed).toEqual([]);
 });
 
 test.each([1, 3])('finds an alarm that only m%i has, and ends it there', async (id) => {

@@ -5,18 +5,6 @@ import { expect, test } from 'vitest';
 import { readCommandLine } from '../../../src/etcd/diagnosis/read-command-line.ts';
 
 test.each([
-  ['--force-new-cluster --name m1', { isForced: true }],
-  ['--force-new-cluster=false', {}],
-  ['--force-new-cluster-bump-amount=5', {}],
-  ['--force-new-cluster --config-file etcd.yaml', {}],
-  ['--initial-cluster-state new --initial-cluster a=b', { initialCluster: 'a=b' }],
-  ['-initial-cluster=a=b', { initialCluster: 'a=b' }],
-])('etcd %s', async (flags, told) => {
-  const { commandLine: _, ...rest } = await toldBy(`etcd ${flags}`);
-  expect(rest).toEqual(told);
-});
-
-test.each([
   ['/usr/bin/etcd -enable-v2 --discovery-password=secret', ['--enable-v2', '--discovery-password']],
   ['etcd --logger capnslog --name m1', ['--logger=capnslog', '--name']],
   ['etcd --logger capnslog --config-file etcd.yaml', ['--logger', '--config-file']],
@@ -28,15 +16,19 @@ test.each([
     Array(2).fill('--feature-gates=A=true,B=true'),
   ],
   ['/opt/etcd-v3.6.16-linux-amd64 --debug', ['--debug']],
+  [
+    'etcd --force-new-cluster -initial-cluster=a=b',
+    ['--force-new-cluster=true', '--initial-cluster=a=b'],
+  ],
   ['/etcd-wrapper --debug', undefined],
   ['k3s server --debug', undefined],
 ])('the flags of %s', async (line, flags) => {
-  expect((await toldBy(line)).commandLine).toEqual(flags);
+  expect((await toldBy(line)).value).toEqual(flags);
 });
 
 test('flags have no effect beside a file that a variable names', async () => {
   expect(await toldBy('etcd --logger zap --force-new-cluster', true)).toEqual({
-    commandLine: ['--logger', '--force-new-cluster'],
+    value: ['--logger', '--force-new-cluster'],
   });
 });
 

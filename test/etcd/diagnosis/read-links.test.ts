@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { linksAtEnd, readLinks } from '../../../src/etcd/diagnosis/heard-by.ts';
+import { countHeartbeats } from '../../../src/etcd/diagnosis/read-links.ts';
 
 /** The heartbeats that a follower of `a` has got by the end of each period. It sends 6 in each to the follower `b`. */
 test.each([
@@ -21,19 +21,9 @@ test.each([
     },
   }));
   const target = { member: 'f', address: '127.0.0.1:1' };
-  expect(await readLinks(target, async () => readings.shift())).toEqual({ reaches });
-});
-
-const [whole, cut] = [{ reaches: ['a', 'b'] }, { reaches: ['a'] }];
-
-test.each([
-  ['lasts', cut, cut, whole, cut.reaches],
-  ['began late', whole, cut, cut, cut.reaches],
-  ['has ended', cut, whole, whole, undefined],
-  ['only the probes of a leader show', cut, whole, {}, cut.reaches],
-  ['was a late heartbeat', whole, cut, whole, whole.reaches],
-])('a cut in a watch that %s', async (_, long, last, now, reaches) => {
-  expect((await linksAtEnd(long, last, async () => now)).reaches).toEqual(reaches);
+  expect((await countHeartbeats(target, async () => readings.shift()))?.value?.reaches).toEqual(
+    reaches,
+  );
 });
 
 test('the links of a member that restarts meanwhile are unknown', async () => {
@@ -47,5 +37,5 @@ test('the links of a member that restarts meanwhile are unknown', async () => {
     },
   }));
   const target = { member: 'f', address: '127.0.0.1:1' };
-  expect(await readLinks(target, async () => readings.shift())).toEqual({ reaches: undefined });
+  expect(await countHeartbeats(target, async () => readings.shift())).toHaveProperty('unseen');
 });

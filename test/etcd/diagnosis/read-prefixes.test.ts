@@ -19,7 +19,7 @@ async function prefixesOf(names: readonly string[]) {
     }));
     return answer(RangeResponseSchema, { kvs, count: BigInt(found.length) });
   });
-  const prefixes = (await readPrefixes({ member: 'm1', address: server.address })) ?? [];
+  const prefixes = (await readPrefixes({ member: 'm1', address: server.address })).value ?? [];
   return Object.fromEntries(prefixes.map(({ prefix, keys }) => [prefix, keys]));
 }
 
@@ -66,5 +66,5 @@ test('a member that ends during the read is an error, but a refusal is none', as
     /^m1 closed the connection/,
   );
   await using refusing = await startFakeEtcd(() => ({ code: 7, details: 'permission denied' }));
-  expect(await readPrefixes({ member: 'm1', address: refusing.address })).toBeUndefined();
+  expect(await readPrefixes({ member: 'm1', address: refusing.address })).toHaveProperty('unseen');
 });

@@ -9,13 +9,8 @@ import {
   AlarmType,
   StatusResponseSchema,
 } from '../../../src/etcd/proto/etcd_pb.js';
-import {
-  healthNow,
-  healthOf,
-  heldStatus,
-  readState,
-  type Unreported,
-} from '../../../src/etcd/diagnosis/read-state.ts';
+import { silent as silentIn, whyUnhealthy } from '../../../src/etcd/diagnosis/members.ts';
+import { lookAt, type StateTarget } from '../../../src/etcd/diagnosis/read-state.ts';
 import { answer, type FakeAnswer, startFakeEtcd } from '../../fixtures/fake-etcd.ts';
 import { startFakeMembers } from '../../fixtures/fake-members.ts';
 
@@ -26,11 +21,13 @@ const answers: Readonly<Record<string, FakeAnswer>> = {
   }),
   Alarm: answer(AlarmResponseSchema, {}),
 };
-const unreported: Unreported = {
-  oldEntriesUpTo: 0,
-  wasLearner: () => 'unknown',
-  snapshotIndex: () => 'unknown',
-};
+
+/** With why each member is not healthy. */
+async function readState(targets: readonly StateTarget[]) {
+  const { state } = await lookAt(targets);
+  const members = state.members.map((each) => ({ ...each, unhealthy: whyUnhealthy(state, each) }));
+  return { ...state, members };
+}
 
 /** The facts about a cluster whose members report these cluster versions over HTTP. */
 async function factsOf(...clusterVersions: string[]) {
@@ -53,7 +50,7 @@ async function factsFrom(told: typeof answers, clusterVersions: readonly string[
   );
   const admin = openAdmin(client);
   const targets = addresses.map((address) => ({ name: address, address, admin }));
-  return await readState(targets, unreported);
+  return await readState(targets);
 }
 
 function never(method: string): never {
@@ -83,7 +80,7 @@ test('a member without a leader still tells its status, and one that hangs is re
     },
   };
   const { members } = await factsFrom(hung, ['3.5.0', '3.5.0']);
-  expect(members.filter(({ id }) => id === undefined)).toMatchObject([{ isReached: true }]);
+  expect(silentIn({ members })).toMatchObject([{ isReached: true }]);
 });
 
 // github.com/siderolabs/talos/issues/7903
@@ -99,14 +96,11 @@ test('a member that has not caught up accepts connections, but does not answer',
     });
   };
   const silent = { name: 'm2', admin: { ...admin, status } };
-  const { members } = await readState(
-    [
-      { name: 'm1', address, admin },
-      { ...silent, address },
-      { ...silent, address: '127.0.0.1:1' },
-    ],
-    unreported,
-  );
+  const { members } = await readState([
+    { name: 'm1', address, admin },
+    { ...silent, address },
+    { ...silent, address: '127.0.0.1:1' },
+  ]);
   expect(members.map(({ isReached }) => isReached)).toEqual([undefined, true, false]);
 });
 
@@ -170,7 +164,7 @@ test('without `/version`, the storage version tells that a downgrade has begun',
   await using etcd = await startFakeEtcd(() => answer(StatusResponseSchema, status));
   await using client = openClient({ member: 'm1', address: etcd.address });
   const target = { name: 'm1', address: etcd.address, admin: openAdmin(client) };
-  expect((await readState([target], unreported)).clusterVersion).toBe('3.5.0');
+  expect((await readState([target])).clusterVersion).toBe('3.5.0');
 });
 
 test('without `/version`, the storage version tells that a silent member is older', async () => {
@@ -184,8 +178,8 @@ test('without `/version`, the storage version tells that a silent member is olde
     address: client.target.address,
     admin: openAdmin(client),
   }));
-  expect((await readState(targets, unreported)).clusterVersion).toBe('3.5.0');
-  expect((await readState(targets.slice(0, 1), unreported)).clusterVersion).toBe('3.6.0');
+  expect((await readState(targets)).clusterVersion).toBe('3.5.0');
+  expect((await readState(targets.slice(0, 1))).clusterVersion).toBe('3.6.0');
 });
 
 test('an election that drops a request does not make a member unhealthy', async () => {
@@ -200,28 +194,7 @@ test('an election that drops a request does not make a member unhealthy', async 
   const { address } = etcd;
   await using client = openClient({ member: 'm1', address });
   const targets = [{ name: 'm1', address, admin: openAdmin(client) }];
-  expect((await readState(targets, unreported)).members[0]).not.toHaveProperty('unhealthy');
-});
-
-test('a second look finds members that have failed meanwhile', async () => {
-  await using cluster = await startFakeMembers([
-    {},
-    { leader: 0 },
-    { fails: { Status: 'stopped' } },
-  ]);
-  expect(await Promise.all(cluster.at(1, 2, 3).map((target) => healthNow(target)))).toEqual([
-    {},
-    { unhealthy: 'no leader' },
-    { unhealthy: expect.stringContaining('stopped') as string },
-  ]);
-});
-
-test.each([
-  ['no answer within 10000 ms', true],
-  ['could not authenticate as root: no answer within 10000 ms', false],
-  ['connect ECONNREFUSED', false],
-])('a status that fails with "%s" waited for the database: %s', (reason, isHeld) => {
-  expect(heldStatus({ unhealthy: `Status on m3 failed: ${reason}` })).toBe(isHeld);
+  expect((await readState(targets)).members[0]?.unhealthy).toBeUndefined();
 });
 
 test('a member that asks for a login is not called unhealthy, although others answer', async () => {
@@ -236,13 +209,5 @@ test('a member that asks for a login is not called unhealthy, although others an
     address,
     admin: openAdmin(clients.use(openClient({ member: address, address }))),
   }));
-  await expect(readState(targets, unreported)).rejects.toThrow('log in as root');
-});
-
-test('a new alarm makes a member unhealthy, but a known one does not', () => {
-  const status = { leader: '1', errors: ['memberID:1 alarm:NOSPACE '] };
-  expect([healthOf(status, false), healthOf(status, true)]).toEqual([
-    { unhealthy: status.errors[0] },
-    {},
-  ]);
+  await expect(readState(targets)).rejects.toThrow('log in as root');
 });

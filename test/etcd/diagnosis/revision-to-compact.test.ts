@@ -35,7 +35,7 @@ test.each([
   ['to one that moved a binary key', [...rewrite(8, '\xC8').slice(0, 1), ...put(8, '\xC9')], 8],
   ['never to one that rewrote a binary key', [...put(7, 'x'), ...rewrite(8, '\xC8')], 7],
 ])('compacts %s', async (_, events, revision) => {
-  expect((await lossesIn(events)).compactTo).toBe(revision);
+  expect((await lossesIn(events))?.compactTo).toBe(revision);
 });
 
 test.each([

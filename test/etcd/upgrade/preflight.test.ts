@@ -4,11 +4,22 @@ import { describe, expect, test } from 'vitest';
 import { factsOf } from '../../../src/cluster/attached/machines.ts';
 import { memberOf } from '../../../src/etcd/admin-answers.ts';
 import { MemberSchema } from '../../../src/etcd/proto/etcd_pb.js';
-import type { ClusterState, MemberState } from '../../../src/etcd/diagnosis/state.ts';
-import { preflight, preflightWarnings } from '../../../src/etcd/upgrade/preflight.ts';
-import { uncheckedFacts } from '../../../src/etcd/upgrade/unchecked.ts';
+import {
+  type FlatMember,
+  type FlatState,
+  migrateState,
+} from '../../../src/etcd/diagnosis/migrate-state.ts';
+import * as checks from '../../../src/etcd/upgrade/preflight.ts';
+import * as doubts from '../../../src/etcd/upgrade/unchecked.ts';
 
-const member = (name: string, changed: Partial<MemberState> = {}): MemberState => ({
+// The flat format describes a cluster in the fewest words.
+const preflight = (state: FlatState, to: string) => checks.preflight(migrateState(state), to);
+const preflightWarnings = (state: FlatState, to: string) =>
+  checks.preflightWarnings(migrateState(state), to);
+const uncheckedFacts = (state: FlatState, to: string) =>
+  doubts.uncheckedFacts(migrateState(state), to);
+
+const member = (name: string, changed: Partial<FlatMember> = {}): FlatMember => ({
   name,
   version: '3.6.16',
   storageVersion: '3.6.0',
@@ -21,9 +32,9 @@ const member = (name: string, changed: Partial<MemberState> = {}): MemberState =
 });
 
 const cluster = (
-  changed: Partial<ClusterState> = {},
-  eachMember: Partial<MemberState> = {},
-): ClusterState => ({
+  changed: Partial<FlatState> = {},
+  eachMember: Partial<FlatMember> = {},
+): FlatState => ({
   clusterVersion: '3.6.0',
   oldEntriesUpTo: 500,
   alarms: [],
@@ -34,28 +45,28 @@ const cluster = (
 });
 
 /** A cluster on 3.5, whose members have no storage version yet. */
-const of35 = (version: string, eachMember: Partial<MemberState> = {}): ClusterState => {
+const of35 = (version: string, eachMember: Partial<FlatMember> = {}): FlatState => {
   const { storageVersion: _, quotaBytes: __, ...rest } = member('', { version, ...eachMember });
   const members = ['m1', 'm2', 'm3'].map((name) => ({ ...rest, name }));
   return { ...cluster(), clusterVersion: '3.5.0', members };
 };
 
 /** A cluster that runs this release of 3.4. */
-const of34 = (version: string, clusterVersion = '3.4.0'): ClusterState => ({
+const of34 = (version: string, clusterVersion = '3.4.0'): FlatState => ({
   ...of35(version),
   clusterVersion,
 });
 
-const alone = (facts: ClusterState): ClusterState => ({
+const alone = (facts: FlatState): FlatState => ({
   ...facts,
   members: facts.members.slice(0, 1),
 });
 
-const v = (version: string): Partial<MemberState> => ({ version });
+const v = (version: string): Partial<FlatMember> => ({ version });
 const unknownLog = { oldEntriesUpTo: 'unknown' } as const;
 
 describe('allows', () => {
-  test.each<[string, ClusterState, string]>([
+  test.each<[string, FlatState, string]>([
     ['a patch release', cluster(), '3.6.17'],
     ['the next minor version, if no member would replay old entries', cluster(), '3.7.3'],
     ['3.7 for a cluster created with 3.6', cluster({ oldEntriesUpTo: 0 }), '3.7.3'],
@@ -109,7 +120,7 @@ const stillIn34 = stillIn35.replace(
 );
 
 describe('rejects an upgrade', () => {
-  test.each<[string, ClusterState, string, string, string]>([
+  test.each<[string, FlatState, string, string, string]>([
     [
       'never-started',
       cluster({
@@ -315,18 +326,23 @@ describe('rejects an upgrade', () => {
     ],
     [
       'unhealthy-member',
-      cluster({ members: [member('m1', { unhealthy: 'it does not answer' }), member('m2')] }),
+      cluster({
+        members: [
+          member('m1', { version: '', unhealthy: 'it does not answer' }),
+          member('m2', { reaches: [] }),
+        ],
+      }),
       '3.6.17',
       'm1 is not healthy (it does not answer)',
-      'Start m1, and read its log if it stops again. Only if its data is lost or damaged, remove it from the cluster, add it again, and start it with empty data and WAL directories and `--initial-cluster-state existing`.',
+      expect.stringMatching(/^Start m1, and read its log/),
     ],
     [
       'active-alarm',
-      cluster({ alarms: [{ alarm: 'NOSPACE', memberId: 'ab' }] }),
+      cluster({ alarms: [{ alarm: 'NOSPACE', memberId: 'ab' }] }, { dbSizeBytes: 9900 }),
       '3.6.17',
       'the alarm NOSPACE is active: the database is full, and etcd refuses writes',
       expect.stringContaining(
-        'free space in this order: `etcdctl compact 8122 --physical --command-timeout 10m`, `etcdctl defrag --command-timeout 10m --cluster`, `etcdctl alarm disarm`.',
+        'free space in this order: `etcdctl compact 8122 --physical --command-timeout 10m`, `etcdctl defrag --command-timeout 10m`, `etcdctl alarm disarm`.',
       ),
     ],
     [
@@ -388,7 +404,8 @@ describe('rejects an upgrade', () => {
       member('m2'),
       member('m3', { version: '', storageVersion: undefined }),
     ];
-    expect(preflight(cluster({ members }), '3.5.35')).toEqual([
+    expect(preflight(cluster({ members }), '3.5.35')).toMatchObject([
+      { rule: 'unhealthy-member' },
       {
         rule: 'downgrade-not-enabled',
         why: 'the cluster version is 3.6.0, and no downgrade is enabled',
@@ -566,7 +583,7 @@ test.each([
   [{ commandLine: ['--v2-deprecation=write-only-skip-check'] }, '3.5.31', 1],
   [{ commandLine: ['--v2-deprecation=write-only-skip-check'] }, '3.7.0', 0],
   [{ commandLine: ['--v2-deprecation=write-only'] }, '3.6.12', 0],
-  ...(['true', 'false'] as const).map((value): [Partial<MemberState>, string, number] => [
+  ...(['true', 'false'] as const).map((value): [Partial<FlatMember>, string, number] => [
     factsOf({
       command: [],
       environment: [
@@ -750,10 +767,7 @@ test.each([
   ['the client certificate', { hasSha1: true }, false, []],
   ['the client certificate', { hasNegativeSerial: true }, true, ['negative-serials']],
   ['the certificate of the authority', { hasNegativeSerial: true }, true, ['negative-serials']],
-  ['the certificate of the authority', { hasNegativeSerial: true }, false, []],
   ['the certificate of m1', { hasNegativeSerial: true }, false, ['negative-serials']],
-  ['the certificate of m1', { hasCriticalHint: true }, false, ['critical-extensions']],
-  ['the certificate of m1', { hasRepeatedPolicy: true }, false, ['repeated-policies']],
 ])('%s with %j, if clients need one: %s', (whose, flaw, needsCertificate, rules) => {
   const state = { ...alone(of35('3.5.16')), needsCertificate, certificates: [{ whose, ...flaw }] };
   expect(preflight(state, '3.5.36').map(({ rule }) => rule)).toEqual(rules);
@@ -932,7 +946,7 @@ test.each([
 
 test('does not cancel a downgrade from 3.6 whose last member is down', () => {
   const state = of35('3.5.35');
-  const rulesWith = (members: ClusterState['members']) =>
+  const rulesWith = (members: FlatState['members']) =>
     preflight({ ...state, members, downgradesTo: '3.4.0' }, '3.5.35').map(({ rule }) => rule);
   expect(rulesWith(state.members)).toEqual(['downgrade-left-enabled']);
   const down = { ...state.members[0]!, version: '', unhealthy: 'down' };
@@ -969,13 +983,11 @@ test.each([
   expect(refusals.filter(({ rule }) => rule === 'wrong-types')).toHaveLength(count);
 });
 
-test.each([
-  ['3.5.22', ['repeated-policies']],
-  ['3.5.23', []],
-])('a repeated policy on %s', (version, rules) => {
+test('a certificate with a rare extension leaves the verdict unknown', () => {
   const certificates = [{ whose: 'the certificate of m1', hasRepeatedPolicy: true }];
-  const refusals = preflight({ ...alone(of35(version)), certificates }, '3.5.36');
-  expect(refusals.map(({ rule }) => rule)).toEqual(rules);
+  expect(uncheckedFacts({ ...alone(of35('3.5.22')), certificates }, '3.5.36')).toContainEqual(
+    expect.objectContaining({ name: 'rare-certificates', isUsual: false }),
+  );
 });
 
 test.each([
@@ -995,7 +1007,9 @@ test.for([
   ['list', '3.4.45', 0],
   ['string', '3.3.27', 0],
 ] as const)('`log-output` as a %s in a file, and a change to %s', ([type, to, count]) => {
-  const members = [member('m1', { version: '3.3.25', keyTypes: { 'log-output': type } })];
+  const members = [
+    member('m1', { version: '3.3.25', settings: {}, keyTypes: { 'log-output': type } }),
+  ];
   const refusals = preflight(cluster({ members }), to);
   expect(refusals.filter(({ rule }) => rule === 'wrong-types')).toHaveLength(count);
 });
@@ -1009,7 +1023,7 @@ test.for([
   expect(facts.filter(({ name }) => name === 'v2-data')).toHaveLength(count);
 });
 
-test.for<[Partial<MemberState>, string, number]>([
+test.for<[Partial<FlatMember>, string, number]>([
   [{ commandLine: ['--cors=https://console.example.com'] }, '3.4.45', 1],
   [{ commandLine: ['--cors=https://console.example.com'] }, '3.3.27', 0],
   [{ commandLine: ['--cors=https://a.example:443,http://[::1]:80'] }, '3.4.45', 0],
@@ -1069,21 +1083,21 @@ test.each([
 
 test('data that a restart empties blocks the change, and data in no volume is named', () => {
   const lost = 'its data in /d is on a tmpfs, which a restart would empty';
-  expect(preflight(cluster({}, { lost }), '3.6.17')).toContainEqual(
+  expect(preflight(cluster({}, { settings: {}, lost }), '3.6.17')).toContainEqual(
     expect.objectContaining({ rule: 'volatile-data', why: `m1 would not come back: ${lost}` }),
   );
-  const namesOf = (state: ClusterState) => uncheckedFacts(state, '3.6.17').map(({ name }) => name);
-  expect(namesOf(cluster({}, { hasNoVolume: true }))).toContain('volumes');
+  const namesOf = (state: FlatState) => uncheckedFacts(state, '3.6.17').map(({ name }) => name);
+  expect(namesOf(cluster({}, { settings: {}, hasNoVolume: true }))).toContain('volumes');
   expect(namesOf(cluster())).not.toContain('volumes');
-  expect(namesOf(cluster({}, { hidesFiles: true }))).toContain('data-files');
+  expect(namesOf(cluster({}, { settings: {}, hidesFiles: true }))).toContain('data-files');
   expect(namesOf(cluster())).toContain('data-files');
   expect(namesOf(cluster({}, { settings: {} }))).not.toContain('data-files');
-  expect(namesOf(cluster({}, { doubt: 'a mount is gone' }))).toContain('restart');
+  expect(namesOf(cluster({}, { settings: {}, doubt: 'a mount is gone' }))).toContain('restart');
   expect(namesOf(cluster())).not.toContain('restart');
 });
 
 test('names a member whose machine is unread, and does not ask for `--on` again', () => {
-  const toldOf = (state: ClusterState) =>
+  const toldOf = (state: FlatState) =>
     uncheckedFacts(state, '3.6.17')
       .map(({ what }) => what)
       .join('\n');
@@ -1188,7 +1202,7 @@ test.for([
 });
 
 test('v2 data blocks no change of members that already run 3.6', () => {
-  const rulesOf = (state: ClusterState) =>
+  const rulesOf = (state: FlatState) =>
     preflight({ ...state, clusterVersion: '3.5.0', v2Keys: 'unread' }, '3.6.17').map(
       ({ rule }) => rule,
     );
@@ -1217,6 +1231,6 @@ test.for([
 );
 
 test('does not suggest `--on` for files that it could not see with it', () => {
-  const facts = uncheckedFacts(cluster({}, { hidesFiles: true }), '3.6.17');
+  const facts = uncheckedFacts(cluster({}, { settings: {}, hidesFiles: true }), '3.6.17');
   expect(facts.find(({ name }) => name === 'data-files')?.what).toContain('sees only part');
 });

@@ -2,7 +2,8 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, test } from 'vitest';
-import type { ClusterState } from '../../../src/etcd/diagnosis/state.ts';
+import { type Facts, factsOf } from '../../../src/etcd/upgrade/rule.ts';
+import { cluster } from '../../fixtures/cluster-state.ts';
 import { readV2Keys } from '../../../src/etcd/upgrade/read-v2-keys.ts';
 import { confirmedV2Keys, v2Data } from '../../../src/etcd/upgrade/rules/v2-data.ts';
 
@@ -43,7 +44,7 @@ test('an empty v2 API blocks the change to 3.6 while a member serves it', () => 
     clusterVersion: '3.5.0',
     v2Keys: 'served',
     members: [{ version: '3.5.35' }],
-  } as unknown as ClusterState;
+  } as unknown as Facts;
   expect(v2Data(state, '3.6.16')).toMatchObject([
     { first: expect.stringContaining('ETCD_ENABLE_V2') },
   ]);
@@ -58,12 +59,9 @@ test.each([
   ['--enable-v2', 'has keys'],
   ['--experimental-enable-v2v3=/v2', 'is replaced'],
 ])('if the v2 API serves keys with %s, its store %s', (flag, said) => {
-  const state = {
-    clusterVersion: '3.5.0',
-    v2Keys: 'some',
-    members: [{ version: '3.5.35', commandLine: [flag] }],
-  };
-  expect(v2Data(state as unknown as ClusterState, '3.6.16')[0]?.why).toContain(said);
+  const all = { status: { version: '3.5.35' }, commandLine: [flag] };
+  const facts = factsOf(cluster({ clusterVersion: '3.5.0', v2Keys: 'some', all }));
+  expect(v2Data(facts, '3.6.16')[0]?.why).toContain(said);
 });
 
 test.for([
@@ -75,6 +73,6 @@ test.for([
   ([version, value, count]) => {
     const members = [{ version, settings: { 'enable-v2': value } }];
     const state = { clusterVersion: '3.5.0', v2Keys: 'none', members };
-    expect(v2Data(state as unknown as ClusterState, '3.6.16')).toHaveLength(count);
+    expect(v2Data(state as unknown as Facts, '3.6.16')).toHaveLength(count);
   },
 );

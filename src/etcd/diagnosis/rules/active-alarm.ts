@@ -1,32 +1,39 @@
-import { listed, nameList } from '../../../lib/listed.ts';
 import { bytes, sentenceCase } from '../../../lib/format.ts';
-import { answering, etcdctl, patiently, replacements } from '../commands.ts';
+import { listed, nameList } from '../../../lib/listed.ts';
+import { etcdctl, patiently, takingCommands } from '../commands.ts';
+import { howToAlignQuotas, ifLittleToFree, mostBelow, warnFrom } from '../database-size.ts';
 import { howToRaiseQuota } from '../distribution.ts';
 import { freeSpace } from '../free-space.ts';
-import { neverStarted } from '../../find-members.ts';
 import { howToCompact, startCompacting } from '../how-to-compact.ts';
-import { mostAgreeing } from '../most-agreeing.ts';
-import { apiServersCompact, keptRevisions, retentionOf } from '../retention.ts';
-import { judged, type Problem, type Rule } from '../rule.ts';
-import type { ClusterState } from '../state.ts';
 import { quotaOf } from '../member-quota.ts';
-import { currentBytes, howToAlignQuotas, littleToFree, mostBelow, warnFrom } from './space.ts';
+import { answering, healthy, isVoter, silent } from '../members.ts';
+import { differs, mostAgreeing } from '../most-agreeing.ts';
+import { replacements } from '../replacement.ts';
+import { compactedTo, compactorOf, isScheduled, lastCompaction, scheduleOf } from '../retention.ts';
+import { cannotTell, defineRule, type Problem } from '../rule.ts';
+import type { ClusterState } from '../state.ts';
 
 /** An alarm stops the writes of the whole cluster, whoever raised it: after a restore, that member no longer exists. */
-export const activeAlarm: Rule = (state) => {
-  const problemOf = (name: string, everywhere: typeof full): Problem[] => {
-    const active = state.alarms.find(({ alarm }) => alarm === name);
-    if (active === undefined) return [];
-    return [active.onlyOn ? partial(state, name, active.onlyOn) : everywhere(state)];
-  };
-  const canTell = state.members.some(({ unhealthy, isLearner }) => !unhealthy && !isLearner);
-  if (state.alarms.length === 0 && !canTell)
-    return { unseen: 'alarms, which only a voter with a leader lists' };
-  const [corruption, space] = [problemOf('CORRUPT', corrupt), problemOf('NOSPACE', full)];
-  const isCorrupt = state.alarms.some(({ alarm, onlyOn }) => alarm === 'CORRUPT' && !onlyOn);
-  const later = space.map(({ severity, why }) => ({ severity, why, remedy: afterCorrupt }));
-  return judged([...corruption, ...(isCorrupt ? later : space)], 'no alarm is active');
-};
+export const activeAlarm = defineRule({
+  name: 'active-alarm',
+  needs: [],
+  judge(state) {
+    if (state.alarms.length === 0 && !healthy(state).some(isVoter))
+      return cannotTell('no-leader', 'alarms, which only a voter with a leader lists');
+    const problemsOf = (name: string, everywhere: typeof full): Problem[] => {
+      const active = state.alarms.find(({ alarm }) => alarm === name);
+      if (active === undefined) return [];
+      return [active.onlyOn ? partial(state, name, active.onlyOn) : everywhere(state)];
+    };
+    const [corruption, space] = [problemsOf('CORRUPT', corrupt), problemsOf('NOSPACE', full)];
+    const isCorrupt = state.alarms.some(({ alarm, onlyOn }) => alarm === 'CORRUPT' && !onlyOn);
+    const later = space.map((problem) => ({ ...problem, remedy: afterCorrupt, commands: [] }));
+    return {
+      problems: [...corruption, ...(isCorrupt ? later : space)],
+      passed: 'no alarm is active',
+    };
+  },
+});
 
 const afterCorrupt =
   'Repair the cause of CORRUPT first, because `etcdctl alarm disarm` ends both alarms. If this one returns, run `drill diagnose` again';
@@ -35,6 +42,7 @@ const afterCorrupt =
 function partial(state: ClusterState, alarm: string, names: readonly string[]): Problem {
   const having = state.members.filter(({ name }) => names.includes(name));
   return {
+    code: 'partial-alarm',
     severity: 'failure',
     member: names[0],
     why: `the alarm ${alarm} is active only on ${listed(names)}: unless it began or ended just now, writes that other members acknowledge are lost there`,
@@ -47,126 +55,96 @@ function partial(state: ClusterState, alarm: string, names: readonly string[]): 
 /** etcd never ends the alarm itself, even if somebody has freed space or raised the quota. */
 function full(state: ClusterState): Problem {
   const disarm = etcdctl(state, ['alarm', 'disarm']);
-  const quotas = state.members.flatMap((member) => quotaOf(member) ?? []);
-  const known = state.members.filter(({ id }) => id !== undefined);
-  const silent = (state.listed ?? []).filter(({ id }) => known.every((each) => each.id !== id));
-  const hasRoom =
-    known.length > 0 &&
-    known.every((member) => member.dbSizeBytes < warnFrom * (quotaOf(member) ?? 0)) &&
-    // A member that does not answer may still be full.
-    !state.alarms.some(({ memberId }) => silent.some(({ id }) => id === memberId));
-  if (hasRoom)
+  const members = answering(state);
+  const filled = members.filter((each) => each.dbSizeBytes >= warnFrom * (quotaOf(each) ?? 0));
+  // A member that does not answer may still be full.
+  const mayBeFull = silent(state).some(({ id }) =>
+    state.alarms.some((each) => each.memberId === id),
+  );
+  if (filled.length === 0 && !mayBeFull)
     return {
+      code: 'stale-nospace',
       severity: 'failure',
       why: 'the alarm NOSPACE is still active, and etcd refuses writes, although the databases have room',
       remedy: 'End it',
       commands: [disarm],
     };
-  const isSure = quotas.length > 0 || known.length === 0;
-  const largest = bytes(Math.max(0, ...known.map(({ dbSizeBytes }) => dbSizeBytes)));
-  const filled = known.filter((each) => each.dbSizeBytes >= warnFrom * (quotaOf(each) ?? 0));
+  const isSure = members.some((member) => quotaOf(member) !== undefined);
   const whose =
-    quotas.length === known.length && filled.length > 0 && filled.length < known.length
-      ? ` of ${nameList(filled)}`
-      : '';
+    filled.length > 0 && filled.length < members.length ? ` of ${nameList(filled)}` : '';
   const problem = {
+    code: 'nospace',
     severity: 'failure',
     why: `the alarm NOSPACE is active: the database${whose} ${isSure ? 'is' : 'is or was'} full${mostBelow(state)}, and etcd refuses writes`,
   } as const;
   const align = howToAlignQuotas(state);
   if (align) return { ...problem, remedy: `${align}. Then end the alarm`, commands: [disarm] };
-  const current = currentBytes(state, Math.min(...quotas));
-  // A member forgets the time when it restarts, but not the revision.
-  const isNeverCompacted =
-    known.length > 0 &&
-    known.every(
-      // etcd 3.4 tells only the revision.
-      ({ compactedAtMs, compactedRevision }) =>
-        compactedRevision === undefined
-          ? compactedAtMs === 0
-          : compactedRevision <= 0 && !compactedAtMs,
-    );
-  const { how, commands, isCompacted } = freeSpace(state, 'NOSPACE');
-  // What etcd calls in use includes pages of the last compaction, so only a defragmentation tells.
-  const mayBeCurrent =
-    isCompacted &&
-    known.some((each) => (each.inUseBytes ?? 0) >= warnFrom * (quotaOf(each) ?? Infinity));
-  const mayRefill = !hasRetention(state) && !apiServersCompact(state);
-  const remedy = mayBeCurrent
-    ? `It is compacted already. If a defragmentation leaves it full, the newest values or leases fill it: then delete what you no longer need and run this again, or ${howToRaiseQuota(state)}. To find out, ${how}`
-    : isNeverCompacted
-      ? `Nothing was compacted. ${hasRetention(state) ? tooLong : howToCompact(state)}, or it fills up again. First ${how}`
-      : isSure
-        ? mayRefill
-          ? `Unless something compacts regularly already, ${startCompacting(state)}, or it fills up again. First ${how}`
-          : sentenceCase(how)
-        : `The quota is unknown. If ${largest} is well below it, only end the alarm. Otherwise ${how}`;
   return {
     ...problem,
-    remedy: current === undefined ? remedy : littleToFree(state, current, how),
-    commands,
+    remedy: howToMakeRoom(state),
+    commands: freeSpace(state, 'NOSPACE').commands,
   };
 }
 
-const hasRetention = (state: ClusterState): boolean =>
-  retentionOf(state) > 0 || keptRevisions(state) !== undefined;
+function howToMakeRoom(state: ClusterState): string {
+  const { how, isCompacted } = freeSpace(state, 'NOSPACE');
+  const members = answering(state);
+  const quotaBytes = Math.min(...members.map((member) => quotaOf(member) ?? Infinity));
+  const ofValues = ifLittleToFree(state, quotaBytes, how);
+  if (ofValues !== undefined) return ofValues;
+  // What etcd calls in use includes pages of the last compaction, so only a defragmentation tells.
+  if (isCompacted && members.some(({ inUseBytes = 0 }) => inUseBytes >= warnFrom * quotaBytes))
+    return `It is compacted already. If a defragmentation leaves it full, the newest values or leases fill it: then delete what you no longer need and run this again, or ${howToRaiseQuota(state)}. To find out, ${how}`;
+  if (compactedTo(state) === 0 && lastCompaction(state)?.hasRun === false)
+    return `Nothing was compacted. ${isScheduled(compactorOf(state)) ? tooLong : howToCompact(state)}, or it fills up again. First ${how}`;
+  if (members.every((member) => quotaOf(member) === undefined))
+    return `The quota is unknown. If ${bytes(Math.max(...members.map((each) => each.dbSizeBytes)))} is well below it, only end the alarm. Otherwise ${how}`;
+  if (scheduleOf(state)) return sentenceCase(how);
+  return `Unless something compacts regularly already, ${startCompacting(state)}, or it fills up again. First ${how}`;
+}
 
 const tooLong =
   'It filled before its first compaction: shorten `--auto-compaction-retention`, write less or raise the quota';
 
 /** The alarm itself names no member, or a follower, even if the leader has the wrong data. */
 function corrupt(state: ClusterState): Problem {
-  const { members, listed: everybody = members } = state;
-  const voters = everybody.filter(({ isLearner }) => !isLearner).length;
-  const known = members.filter(({ hash }) => hash !== undefined);
-  const hashed = new Set(known.map(({ version }) => version)).size > 1 ? [] : known;
-  const agreeing = Map.groupBy(hashed, ({ hash }) => hash);
-  // Fewer have no quorum without the one that would be stopped.
-  const byHash = [...agreeing.values()].find((group) => group.length > voters / 2) ?? [];
-  const differing = members.filter(({ differsFrom = [] }) => differsFrom.length > 0);
-  // Members that only lack the last revisions have the same hash.
-  const [most, suspects] =
-    differing.length > 0 ? [mostAgreeing(state), differing] : [byHash, hashed];
-  const wrong = most.length > 0 ? suspects.filter((member) => !most.includes(member)) : [];
-  const names = wrong.map(({ name }) => name);
-  const { how, commands } = replacements(state, wrong, most);
-  const disarm = etcdctl(state, ['alarm', 'disarm'], answering({ members: most }).slice(0, 1));
-  // Hashes are of the oldest revision among the members, so they miss what only some have.
-  const areAlike =
-    most.length > 0 && wrong.length === 0 && most.every((each) => each.differsFrom?.length === 0);
-  const unhashed = members.filter((each) => !most.includes(each));
-  const cannotHash = unhashed.every(({ id, isLearner }) => id === undefined || isLearner);
-  if (areAlike && unhashed.length > 0 && cannotHash)
+  const { members } = state;
+  const most = mostAgreeing(state);
+  const differing = members.filter(differs);
+  const wrong = differing.filter((member) => !most.includes(member));
+  const [at] = takingCommands({ members: most });
+  const disarm = etcdctl(state, ['alarm', 'disarm'], at ? [at] : []);
+  const active = 'the alarm CORRUPT is active, and etcd refuses writes';
+  if (most.length > 0 && wrong.length > 0) {
+    const { how, commands } = replacements(state, wrong, most);
     return {
+      code: 'corrupt-member',
       severity: 'failure',
-      why: `the alarm CORRUPT is active, and etcd refuses writes: ${nameList(unhashed)} could not be compared, and no other member differs`,
-      remedy: `Unless you have already replaced the member that differed, replace ${nameList(unhashed)}. Then end the alarm`,
+      member: wrong[0]?.name,
+      why: `${active}: the data of ${nameList(wrong)} differs from that of most members`,
+      remedy: `${how}. End the alarm once all run`,
+      commands: [...commands, disarm],
+    };
+  }
+  const isHashed =
+    members.length === 1 || members.every(({ data }) => data.value?.hash !== undefined);
+  if (isHashed && differing.length === 0)
+    return {
+      code: 'stale-corrupt',
+      severity: 'failure',
+      why: `${active}, although no member differs from another`,
+      remedy:
+        'It stays after a member is replaced, and returns with a restored backup. Such a backup may have the wrong data: check that, or restore an older one. Then end the alarm, once all members run',
       commands: [disarm],
     };
-  const started = state.listed?.filter((info) => !neverStarted(info)) ?? members;
-  if (areAlike && most.length === started.length)
-    return {
-      severity: 'failure',
-      why: `the alarm CORRUPT is still active, and etcd refuses writes, although ${most.length === 1 ? 'no other member is left to differ' : 'all members have the same data'}`,
-      remedy: `It stays after a member is replaced, and returns with a restored backup. Such a backup may have the wrong data: check that, or restore an older one. Then end the alarm${started.length < everybody.length ? ', once all members run' : ''}`,
-      commands: [disarm],
-    };
-  const isUncompared = agreeing.size < 2 && differing.length === 0;
-  return wrong.length > 0
-    ? {
-        severity: 'failure',
-        member: names[0],
-        why: `the alarm CORRUPT is active, and etcd refuses writes: the data of ${listed(names)} differs from that of most members`,
-        remedy: `${how}. End the alarm once all run`,
-        commands: [...commands, disarm],
-      }
-    : {
-        severity: 'failure',
-        why: `the alarm CORRUPT is active, and etcd refuses writes: ${isUncompared ? 'drill could not compare the data of the members' : 'the members have different data'}`,
-        remedy: `${state.lacksRoot ? 'Run this again as a user with the role root. Or compare' : 'Compare'} their revisions and hashes (each release has its own), replace ${isUncompared ? 'any' : 'the'} member that differs from most while another one leads, and only then run \`etcdctl alarm disarm\``,
-        commands: [
-          etcdctl(state, ['endpoint', 'status'], members),
-          etcdctl(state, ['endpoint', 'hashkv', ...patiently], members),
-        ],
-      };
+  return {
+    code: 'corrupt',
+    severity: 'failure',
+    why: `${active}: ${differing.length === 0 ? 'drill could not compare the data of all members' : 'the members have different data'}`,
+    remedy: `${state.lacksRoot ? 'Run this again as a user with the role root. Or compare' : 'Compare'} their revisions and hashes (each release has its own), replace any member that differs from most while another one leads, and only then run \`etcdctl alarm disarm\``,
+    commands: [
+      etcdctl(state, ['endpoint', 'status'], members),
+      etcdctl(state, ['endpoint', 'hashkv', ...patiently], members),
+    ],
+  };
 }

@@ -1,71 +1,62 @@
-import { nameList } from '../../../lib/listed.ts';
 import { amount } from '../../../lib/format.ts';
+import { nameList } from '../../../lib/listed.ts';
 import { freeSpace } from '../free-space.ts';
-import { judged, type Rule } from '../rule.ts';
 import { howToCompact } from '../how-to-compact.ts';
-import { jobMayCompact } from '../next-compaction.ts';
-import {
-  apiServersCompact,
-  compactedTo,
-  ignoresRetention,
-  keptRevisions,
-  lastCompaction,
-  mayHideRetention,
-  retentionOf,
-} from '../retention.ts';
+import { hasAlarm } from '../members.ts';
+import { compactedTo, compactorOf, ignoresRetention, lastCompaction } from '../retention.ts';
+import { cannotTell, defineRule, type Problem } from '../rule.ts';
+import type { ClusterState, MemberState } from '../state.ts';
 
-const hourMs = 3_600_000;
+const hourSeconds = 3600;
 const manyRevisions = 10_000;
 
 /** Without compaction, etcd keeps every revision of every key. API servers of Kubernetes compact every 5 minutes. */
-export const compaction: Rule = (state) => {
-  const { revision, members, alarms } = state;
-  // API servers write a key before they compact, which a full etcd refuses.
-  if (apiServersCompact(state) && alarms.some(({ alarm }) => alarm === 'NOSPACE'))
-    return { problems: [] };
-  const ignoring = members.filter(ignoresRetention);
-  if (ignoring.length > 0 && members.every(({ compactedRevision = 0 }) => compactedRevision <= 0))
-    return {
-      problems: [
-        {
-          severity: 'warning',
-          why: `etcd ignores \`auto-compaction-retention\` of ${nameList(ignoring)}, because no mode is set`,
-          remedy:
-            'Add `auto-compaction-mode: periodic` for hours, and restart one member after another',
-        },
-      ],
-    };
-  const compacted = compactedTo(state);
-  const kept = revision - compacted;
-  const tooMany = manyRevisions + (keptRevisions(state) ?? 0);
-  const keeps = `etcd keeps ${amount(kept, 'revision')}`;
-  // While nobody writes, there is nothing to compact, either.
-  if (compacted > 0 && kept < tooMany) return { passed: keeps };
-  const since = lastCompaction(state);
-  // Periodic compaction pauses while all new revisions are within the retention.
-  if ((since?.compactedAtMs ?? compacted) > 0 && retentionOf(state) > 0) return { passed: keeps };
-  if (since === undefined) return { unseen: 'when etcd last compacted' };
+export const compaction = defineRule({
+  name: 'compaction',
+  needs: [],
+  judge(state, members) {
+    const compactor = compactorOf(state);
+    // API servers write a key before they compact, which a full etcd refuses.
+    if (compactor.by === 'api-servers' && hasAlarm(state, 'NOSPACE')) return {};
+    const compacted = compactedTo(state);
+    const ignoring = members.filter(ignoresRetention);
+    if (ignoring.length > 0 && compacted === 0) return { problems: [withoutMode(ignoring)] };
+    const kept = state.revision - compacted;
+    const passed = `etcd keeps ${amount(kept, 'revision')}`;
+    // A periodic compaction pauses while all new revisions are within the retention.
+    if (compactor.by === 'time' && compacted > 0) return { passed };
+    const last = lastCompaction(state);
+    const isFew = kept < manyRevisions + (compactor.by === 'count' ? compactor.revisions : 0);
+    if (isFew && (compacted > 0 || last)) return { passed };
+    if (last === undefined) return cannotTell('last-compaction', 'when etcd last compacted');
+    if (last.hasRun && last.quietSeconds < hourSeconds) return { passed };
+    // etcd first compacts a whole retention after its start. `growth` tells whether that is too late.
+    const dueSeconds = Math.max(hourSeconds, compactor.by === 'time' ? compactor.seconds : 0);
+    if (last.quietSeconds < dueSeconds)
+      return cannotTell(
+        'just-started',
+        'whether etcd compacts, because the members started too recently',
+      );
+    return { problems: [overdue(state, last.quietSeconds)] };
+  },
+});
+
+const withoutMode = (members: readonly MemberState[]): Problem => ({
+  code: 'no-mode',
+  severity: 'warning',
+  why: `etcd ignores \`auto-compaction-retention\` of ${nameList(members)}, because no mode is set`,
+  remedy: 'Add `auto-compaction-mode: periodic` for hours, and restart one member after another',
+});
+
+function overdue(state: ClusterState, quietSeconds: number): Problem {
   const { how, commands } = freeSpace(state);
-  const hours = Math.floor(since.quietMs / hourMs);
-  if (since.compactedAtMs === 0 && hours < 1 && revision >= tooMany)
-    return { unseen: 'when etcd last compacted, because all members have just restarted' };
-  // A compaction to the same revision as before the restart leaves no trace.
-  if (compacted > 0 && retentionOf(state) > 0) return { passed: keeps };
-  // etcd first compacts a whole retention after its start. `growth` tells whether that is too late.
-  const isEarly = since.compactedAtMs === 0 && since.quietMs < 1000 * retentionOf(state);
-  if (isEarly && hours >= 1) return { problems: [] };
-  const unless = `unless a variable or a file sets a ${since.compactedAtMs ? '' : 'longer '}retention, `;
-  return judged(
-    hours < 1 || revision < tooMany
-      ? []
-      : [
-          {
-            severity: 'warning',
-            why: `nothing was compacted for ${hours} hours: ${mayHideRetention(state) ? unless : jobMayCompact(state) ? 'unless a job compacts it again, ' : ''}etcd keeps every old revision of every key, and its database only grows`,
-            remedy: `${howToCompact(state)}, and ${how}`,
-            commands,
-          },
-        ],
-    since.compactedAtMs ? keeps : `${keeps}, and has not compacted since its start`,
-  );
-};
+  const who =
+    compactorOf(state).by === 'unknown' ? 'a job, or a retention in a variable or file,' : 'a job';
+  return {
+    code: 'not-compacted',
+    severity: 'warning',
+    why: `nothing was compacted for ${amount(Math.floor(quietSeconds / hourSeconds), 'hour')}: unless ${who} compacts it later, etcd keeps every old revision of every key, and its database only grows`,
+    remedy: `${howToCompact(state)}, and ${how}`,
+    commands,
+  };
+}

@@ -1,79 +1,52 @@
 import { listed, nameList } from '../../../lib/listed.ts';
-import { replacements, saveEach } from '../commands.ts';
 import { authChange } from '../../compare-unhashed.ts';
-import { emptied } from '../../hash-in-turn.ts';
-import { whyNotToHash } from '../compare-hashes.ts';
-import { mostAgreeing } from '../most-agreeing.ts';
-import { judged, type Problem, type Rule } from '../rule.ts';
+import { whyNotToHash } from '../compare-data.ts';
+import { answering, hasAlarm, healthy, isVoter, silent } from '../members.ts';
+import { differ, differs, mostAgreeing } from '../most-agreeing.ts';
+import { replacements, saveEach } from '../replacement.ts';
+import { defineRule, type Gap, gapFor, type Problem, unseenIn } from '../rule.ts';
 import type { ClusterState, MemberState } from '../state.ts';
 
 /** etcd notices this only if corruption checks are enabled. The usual cause: each member was restored from a different backup. */
-export const differentData: Rule = (state) => {
-  const { members, alarms, withoutAuth } = state;
-  // The alarm says it already.
-  if (alarms.some(({ alarm }) => alarm === 'CORRUPT')) return { problems: [] };
-  const differing = members.filter(({ differsFrom = [] }) => differsFrom.length > 0);
-  const lacking = members.filter(({ lacks }) => lacks !== undefined);
-  if ((differing.length === 0 || lacking.length > 0) && withoutAuth)
-    return { problems: [differentAuth(withoutAuth)] };
-  const untold = members.filter(({ differsFrom }) => differsFrom === undefined);
-  if (differing.length === 0 && untold.length > 0)
+export const differentData = defineRule({
+  name: 'different-data',
+  needs: [],
+  judge(state, members) {
+    // The alarm says it already.
+    if (hasAlarm(state, 'CORRUPT')) return {};
+    const differing = members.filter(differs);
+    const lacksUsers = members.some(({ data }) => data.value?.lacks !== undefined);
+    if (state.withoutAuth && (differing.length === 0 || lacksUsers))
+      return { problems: [differentAuth(state.withoutAuth)] };
+    if (differing.length > 0) return { problems: [problemOf(state, differing)] };
+    const hiding = members.filter(({ data }) => data.value?.hidesUsersOrLeases);
+    const why = state.lacksRoot ? ', which need the role root' : '';
     return {
-      unseen: members.some(({ version }) => version.startsWith('3.3.'))
-        ? untoldProgress
-        : `the data of ${nameList(untold)}`,
+      gaps: [
+        ...unseenIn(state, ['data']),
+        ...gapFor(hiding, 'users-and-leases', (names) => `the users and leases of ${names}${why}`),
+        ...uncomparedValues(state),
+      ],
+      passed: 'the healthy voters have the same keys and values',
     };
-  const hiding = members.filter(({ hidesUsersOrLeases }) => hidesUsersOrLeases);
-  const unseen = [
-    ...(hiding.length > 0
-      ? [
-          `the users and leases of ${nameList(hiding)}${state.lacksRoot ? ', which need the role root' : ''}`,
-        ]
-      : []),
-    ...(hasUncomparedValues(state)
-      ? [`whether the members have the same values, ${whyUncompared(state)}`]
-      : []),
-  ];
-  return judged(
-    differing.length > 0 ? [problemOf(state, differing)] : [],
-    'the healthy voters have the same keys and values',
-    differing.length === 0 && unseen.length > 0 && unseen.join(', and '),
-  );
-};
+  },
+});
 
-export const untoldProgress =
-  'whether the members have the same data: that needs their applied index, which etcd 3.3 does not tell';
-
-const comparable = ({ members }: ClusterState): MemberState[] =>
-  members.filter(
-    ({ isLearner, unhealthy, differsFrom }) =>
-      !isLearner && !unhealthy && differsFrom?.length === 0,
-  );
-
-function hasUncomparedValues(state: ClusterState): boolean {
-  const voters = comparable(state);
-  return voters.length > 1 && voters.every(({ hash }) => hash === undefined);
-}
-
-function whyUncompared(state: ClusterState): string {
-  const refusal = state.members.find(({ notHashed }) => notHashed)?.notHashed;
-  const why = state.lacksRoot
-    ? 'that needs the role root'
-    : (refusal ?? 'no comparable hashes were read');
-  return `because ${whyUnhashable(state) ?? why}`;
-}
-
-/** Set if the values of this cluster cannot be compared, whoever asks. */
-export function whyUnhashable(state: ClusterState): string | undefined {
-  const voters = comparable(state);
-  if (voters.some(({ notHashed }) => notHashed === emptied.notHashed)) return emptied.notHashed;
-  return voters.some(({ notHashed }) => notHashed?.includes('has been compacted'))
-    ? 'this release needs a write after a compaction to hash them'
-    : whyNotToHash(voters);
+/** `unhashable` if nobody could compare them now. */
+function uncomparedValues(state: ClusterState): Gap[] {
+  const voters = healthy(state).filter((each) => isVoter(each) && each.data.value);
+  if (voters.length < 2 || voters.some(({ data }) => data.value?.hash !== undefined)) return [];
+  const refusals = voters.flatMap(({ data }) => data.value?.notHashed ?? []);
+  const forAnybody = refusals.find(({ isTransient }) => isTransient)?.error ?? whyNotToHash(voters);
+  const forThisUser = state.lacksRoot ? 'that needs the role root' : refusals[0]?.error;
+  const why = forAnybody ?? forThisUser ?? 'no comparable hashes were read';
+  const what = `whether the members have the same values, because ${why}`;
+  return [{ code: forAnybody ? 'unhashable' : 'unhashed', what }];
 }
 
 /** Users and roles are in no revision and no hash of the keys. */
 const differentAuth = (names: readonly string[]): Problem => ({
+  code: 'different-auth',
   severity: 'failure',
   member: names[0],
   why: `the members have different data: authentication is off on ${listed(names)}, so clients need no login there, but it is on for other members`,
@@ -85,48 +58,52 @@ const afterAuthChange =
   '. Until then, members drop writes that others accept. Afterwards, check users and passwords; if the difference returns, restore all members from one backup';
 
 function problemOf(state: ClusterState, differing: readonly MemberState[]): Problem {
+  const failure = { severity: 'failure', why: evidenceOf(differing) } as const;
   const most = mostAgreeing(state);
-  const wrong = most.length > 0 ? differing.filter((member) => !most.includes(member)) : differing;
-  const names = wrong.map(({ name }) => name);
-  const evidence = differing.map(({ name, revision, hash }) =>
-    hash === undefined ? `${name} is at revision ${revision}` : `${name} has the hash ${hash}`,
-  );
-  const lacking = differing.flatMap(({ name, lacks }) => (lacks ? `${name} lacks ${lacks}` : []));
-  const failure = {
-    severity: 'failure',
-    why:
-      lacking.length > 0
-        ? `the members have different data: after the same log, ${listed(lacking)}`
-        : `the members have different data, so clients read different values: after the same log, ${listed(evidence)}`,
-  } as const;
-  const silent = state.members.filter(({ id, isLearner }) => id === undefined && !isLearner);
-  const voters = state.members.filter(({ isLearner }) => !isLearner);
-  // The silent ones may agree with anybody.
-  const mayAgree =
-    silent.length > 0 &&
-    voters.some(
-      ({ id, differsFrom = [] }) =>
-        id !== undefined &&
-        voters.filter((other) => !differsFrom.includes(other.id ?? '')).length > voters.length / 2,
-    );
-  const first = `Run this again once ${nameList(silent)} can answer: a majority may then agree. Only if that is impossible, save`;
   if (most.length === 0)
     return {
       ...failure,
-      remedy: `Perhaps each was restored from a different backup. ${mayAgree ? first : 'Save'} the data of each, choose one file, stop all members, and restore all of them from this file with \`drill restore\``,
-      commands: saveEach(state, wrong),
+      code: 'no-majority',
+      remedy: `Perhaps each was restored from a different backup. ${saveOrWait(state)} the data of each, choose one file, stop all members, and restore all of them from this file with \`drill restore\``,
+      commands: saveEach(state, differing),
     };
+  const wrong = differing.filter((member) => !most.includes(member));
   // Under load, small differences show only between some of the members.
   if (wrong.length === 0)
     return {
       ...failure,
+      code: 'unclear',
       remedy: 'It is not clear which of them is wrong: run this again when clients write less',
     };
   const { how, commands } = replacements(state, wrong, most);
+  const isOfAuth = differing.some(({ data }) => data.value?.lacks?.startsWith(authChange));
   return {
     ...failure,
-    member: names[0],
-    remedy: `Most members agree. ${how}${differing.some(({ lacks }) => lacks?.startsWith(authChange)) ? afterAuthChange : ''}`,
+    code: 'minority',
+    member: wrong[0]?.name,
+    remedy: `Most members agree. ${how}${isOfAuth ? afterAuthChange : ''}`,
     commands,
   };
+}
+
+function evidenceOf(differing: readonly MemberState[]): string {
+  const all = differing.flatMap(({ name, data }) => (data.value ? { name, ...data.value } : []));
+  const lacking = all.flatMap(({ name, lacks }) => (lacks ? `${name} lacks ${lacks}` : []));
+  if (lacking.length > 0)
+    return `the members have different data: after the same log, ${listed(lacking)}`;
+  const values = all.map(({ name, revision, hash }) =>
+    hash === undefined ? `${name} is at revision ${revision}` : `${name} has the hash ${hash}`,
+  );
+  return `the members have different data, so clients read different values: after the same log, ${listed(values)}`;
+}
+
+/** The silent voters may agree with anybody. */
+function saveOrWait(state: ClusterState): string {
+  const voters = state.members.filter(isVoter);
+  const down = silent(state).filter(isVoter);
+  const mayAgree = answering(state)
+    .filter(isVoter)
+    .some((one) => voters.filter((other) => !differ(one, other)).length > voters.length / 2);
+  if (down.length === 0 || !mayAgree) return 'Save';
+  return `Run this again once ${nameList(down)} can answer: a majority may then agree. Only if that is impossible, save`;
 }

@@ -1,257 +1,193 @@
 import { amount, bytes } from '../../../lib/format.ts';
-import { judgedTogether, unwatched, watchedIn } from '../compare-members.ts';
+import { estimatedBytes, growthOf } from '../database-size.ts';
 import { howToRaiseQuota } from '../distribution.ts';
 import { freeSpace } from '../free-space.ts';
-import { judged, type Judgement, type Rule } from '../rule.ts';
 import { howToCompact } from '../how-to-compact.ts';
-import {
-  apiServersMayBegin,
-  clientsMayCompact,
-  firstRoom,
-  jobMayCompact,
-  keptSeconds,
-  mayFreeOlderHistory,
-  nextCompaction,
-  soonSeconds,
-  tooFewRevisionsFor,
-} from '../next-compaction.ts';
-import { sampled } from '../read-prefixes.ts';
-import { apiServersCompact, keptRevisions, mayHideRetention } from '../retention.ts';
-import type { ClusterState } from '../state.ts';
-import { usualGrowth } from '../usual-growth.ts';
-import { compaction } from './compaction.ts';
 import { quotaOf } from '../member-quota.ts';
-import { estimatedBytes } from './space.ts';
+import { isLeader, startOf } from '../members.ts';
+import {
+  compactedTo,
+  compactorOf,
+  isScheduled,
+  lastCompaction,
+  scheduleOf,
+  turnSeconds,
+} from '../retention.ts';
+import { cannotTell, defineRule, type Judgement, type Problem } from '../rule.ts';
+import type { ClusterState } from '../state.ts';
 
 const hourSeconds = 3600;
 const daySeconds = 86_400;
+/** A database that is full later is no concern yet. */
+const soonSeconds = 30 * daySeconds;
 /** Less than this may be noise: the database grows by whole pages. */
 const noiseBytes = 64 * 1024;
-/** Less than this may be a few large writes, so it is only a risk. */
+/** Less than this may be a few large writes. */
 const leastBytes = 256 * 1024;
-
-/** When the database will be full, if it goes on growing as while drill watched. */
-export const growth: Rule = (state) => {
-  const { perSecond, leasesPerSecond } = usualGrowth(state);
-  const ofLeases = leaseBytes * leasesPerSecond;
-  const judgement = (ofLeases >= perSecond / 2 && byLeases(state, perSecond)) || byWrites(state);
-  if (!('passed' in judgement)) return judgement;
-  // A member that was not watched may have less room.
-  return byLeases(state, ofLeases) ?? judgedTogether(state, watchedIn(state), [], judgement.passed);
-};
-
 /** Measured, with the unused parts of pages. */
 const leaseBytes = 75;
-/** What the deletion of a key takes until the next compaction, measured the same way. */
-const deletionBytes = 125;
 
-/** Set if leases, which no compaction removes, fill the database at this rate. They may yet expire. */
-function byLeases(state: ClusterState, perSecond: number): Judgement | undefined {
-  const { grownBytes, perSecond: inAll, leasesPerSecond, isBurst } = usualGrowth(state);
-  if (inAll <= 0 || (grownBytes * perSecond) / inAll < noiseBytes) return undefined;
-  const rooms = state.members.map(
-    (each) => (quotaOf(each) ?? Infinity) - (each.inUseBytes ?? each.dbSizeBytes),
-  );
-  const leftSeconds = Math.min(...rooms) / perSecond;
-  if (leftSeconds > soonSeconds) return undefined;
-  if (isBurst && leftSeconds > hourSeconds)
-    return { unseen: 'whether clients go on gaining leases this fast' };
-  const why = `the database may reach its quota in about ${about(leftSeconds)}: it gains ${amount(Math.round(leasesPerSecond), 'lease')} per second, which no compaction removes`;
-  const remedy =
-    'Find the client that grants them. It should revoke them, reuse them, or ask for a shorter TTL';
-  return { problems: [{ severity: 'warning', why, remedy }] };
+/** A straight line from the growth during the watch to the quota of the member with the least room. */
+interface Forecast extends ReturnType<typeof growthOf> {
+  readonly name: string;
+  readonly quotaBytes: number;
+  readonly leftSeconds: number;
 }
 
-function byWrites(state: ClusterState): Judgement {
-  const { least, likely, most } = currentBytesOf(state);
-  const [best, usual] = [forecast(state, least), forecast(state, likely)];
-  if ('problems' in best) return best;
-  if ('problems' in usual)
-    return {
-      problems: usual.problems.map((problem) => ({
-        ...problem,
-        severity: 'warning',
-        why: `if the newest values take about ${bytes(likely)}, as a sample of keys suggests, ${problem.why}`,
-      })),
-    };
-  if (!('passed' in usual) || 'passed' in forecast(state, most)) return usual;
-  return {
-    unseen:
-      'whether the next compactions free enough of the database: that depends on the size of the newest values, which etcd does not report',
-  };
-}
+/** When the database will be full, if it goes on growing as while drill watched. */
+export const growth = defineRule({
+  name: 'growth',
+  needs: ['watch', 'activity', 'status'],
+  judge(state, members) {
+    const grown = growthOf(state);
+    const { grownBytes, perSecond } = grown;
+    const rate = `it grows by ${bytes(Math.max(0, Math.round(perSecond)))} per second`;
+    const forecasts = members.flatMap((member): Forecast | [] => {
+      const quotaBytes = quotaOf(member);
+      if (quotaBytes === undefined) return [];
+      const { dbSizeBytes, inUseBytes = dbSizeBytes } = member.status.value;
+      // A large value needs free pages in a row. If the file grows instead, the scattered ones are no room.
+      const isAppending =
+        member.activity.value.fileGrownBytes >= Math.max(noiseBytes, grownBytes / 2);
+      const roomBytes = quotaBytes - (isAppending ? dbSizeBytes : inUseBytes);
+      const leftSeconds = perSecond > 0 ? roomBytes / perSecond : Infinity;
+      return { ...grown, name: member.name, quotaBytes, leftSeconds };
+    });
+    const [first] = forecasts.toSorted((a, b) => a.leftSeconds - b.leftSeconds);
+    if (first === undefined) return cannotTell('quota', 'the growth, because the quota is unknown');
+    if (first.leftSeconds <= (grownBytes < noiseBytes ? daySeconds : soonSeconds))
+      return { passed: `${rate} between compactions`, ...judgeForecast(state, first, rate) };
+    const hasFreed =
+      grownBytes <= -leastBytes || members.some((each) => each.activity.value.hasCompacted);
+    // With a short retention, every watch has a compaction.
+    if (hasFreed && (scheduleOf(state)?.everySeconds ?? Infinity) > 60)
+      return cannotTell(
+        'freed-pages',
+        'the growth of the database, because a compaction freed pages meanwhile',
+      );
+    return { passed: rate };
+  },
+});
 
-/** The size of the newest values is known only for prefixes whose keys were all read. */
-function currentBytesOf(state: ClusterState) {
-  const { members, prefixes } = state;
-  const whole = prefixes?.filter(({ keys }) => keys <= sampled) ?? [];
-  const least = estimatedBytes({ members, prefixes: whole }) ?? 0;
-  const inUse = Math.max(...members.map((each) => each.inUseBytes ?? each.dbSizeBytes));
-  const most = whole.length === prefixes?.length ? least : inUse - usualGrowth(state).grownBytes;
-  return { least, likely: estimatedBytes(state) ?? least, most };
-}
-
-const ifImport =
-  'That is the mean of an uneven growth. If a single import caused it, do none of this, and run drill again. ';
-
-const freedPages = {
-  unseen: 'the growth of the database, because it freed pages meanwhile, as in a compaction',
-};
-
-/** No compaction frees the `currentBytes` of the newest values. */
-function forecast(state: ClusterState, currentBytes: number): Judgement {
-  const { members } = state;
-  const { grownBytes, perSecond, newKeys, isBurst } = usualGrowth(state);
-  const isReal = grownBytes >= leastBytes && !isBurst;
-  const growing = members.flatMap((member) => {
-    const { activity, dbSizeBytes, inUseBytes = dbSizeBytes } = member;
-    const quotaBytes = quotaOf(member);
-    if (activity === undefined || quotaBytes === undefined) return [];
-    // A large value needs free pages in a row. If the file grows instead, the scattered ones are no room.
-    const isAppending = (activity.fileGrownBytes ?? 0) >= Math.max(noiseBytes, grownBytes / 2);
-    const roomBytes = quotaBytes - (isAppending ? dbSizeBytes : inUseBytes);
-    const matters =
-      grownBytes >= noiseBytes || (perSecond > 0 && roomBytes < perSecond * daySeconds);
-    return {
-      member,
-      leftSeconds: matters ? roomBytes / perSecond : Infinity,
-      fillsInSeconds: matters
-        ? (quotaBytes - Math.min(inUseBytes, currentBytes)) / perSecond
-        : Infinity,
-    };
-  });
-  const [first] = growing.toSorted((a, b) => a.leftSeconds - b.leftSeconds);
-  if (first === undefined) return unwatched(state);
-  if (grownBytes <= -leastBytes) return freedPages;
-  const { member, leftSeconds, fillsInSeconds } = first;
-  if (
-    deletionBytes * (member.activity?.lostKeys ?? 0) > grownBytes / 2 &&
-    leftSeconds <= soonSeconds
-  )
-    return {
-      unseen: 'the usual growth of the database, because clients deleted many keys meanwhile',
-    };
-  const mayGoOn = {
-    unseen: `whether the database grows this fast for ${about(leftSeconds)}, until it is full`,
-  };
-  const compactions = compaction(state);
-  const hasCompacted = members.some(
-    ({ compactedAtMs = 0, compactedRevision = 0 }) => compactedAtMs > 0 || compactedRevision > 0,
-  );
-  const { atLeast, atMost } = nextCompaction(state);
-  // API servers compact whatever etcd keeps.
-  const comesLate = !apiServersCompact(state) && leftSeconds < (tooFewRevisionsFor(state) ?? 0);
-  // One that is long past makes no more room, and the next one may come too late.
-  const isRegular = hasCompacted && 'passed' in compactions && !comesLate;
-  const retention = keptSeconds(state);
-  // What is written now stays for that long, however soon the next one comes.
-  const isKept = isRegular && fillsInSeconds < retention;
-  // Long before, compactions remove what was written a retention ago, and clients may write less.
-  if (isKept && leftSeconds > hourSeconds) return mayGoOn;
-  const isInTime = fillsInSeconds >= retention && leftSeconds > firstRoom(state);
-  const isCompacted = isInTime || (isRegular && leftSeconds >= atLeast && !isKept);
-  if (isCompacted && leftSeconds < atMost)
-    return {
-      unseen: `whether etcd compacts within ${about(leftSeconds)}, before its database is full`,
-    };
-  const rate = `it grows by ${bytes(Math.max(0, Math.round(perSecond)))} per second`;
-  const mayReach = `the database of ${member.name} may reach its quota in about ${about(leftSeconds)}: ${rate}`;
-  const fewerKeys = `Find the client that adds them, and delete keys you no longer need, or ${howToRaiseQuota(state)}`;
-  // No compaction removes new keys. But clients may delete them later, and etcd does not report their share of the bytes.
-  if (isCompacted && newKeys > 0 && leftSeconds <= soonSeconds) {
-    // A queue may just be a few jobs longer.
-    const isNear = leftSeconds <= hourSeconds && (member.activity?.gainedKeys ?? Infinity) >= 10;
-    const isMost = newKeys > 0.5 && leftSeconds <= soonSeconds * newKeys;
-    if (!isReal || !(isNear || isMost))
-      return {
-        unseen: `whether clients go on adding keys, which may fill the database in about ${about(leftSeconds)}`,
-      };
-    return {
-      problems: [
-        {
-          severity: 'warning',
-          member: member.name,
-          why: `${mayReach}, and ${isMost ? 'most' : 'some'} writes add keys, which no compaction removes`,
-          remedy: fewerKeys,
-        },
-      ],
-    };
+/** For a database that is full soon, unless something makes room. */
+function judgeForecast(state: ClusterState, forecast: Forecast, rate: string): Judgement {
+  const { name, leftSeconds, grownBytes, isBurst } = forecast;
+  const lasting = lastingGrowth(state, forecast);
+  const compacts = compactsInTime(state, forecast);
+  if (compacts === true && lasting === undefined) return judgeRest(forecast);
+  const isSteady = grownBytes >= leastBytes && !isBurst;
+  if (leftSeconds > hourSeconds && !isSteady)
+    return cannotTell(
+      'uneven-growth',
+      `whether the database grows this fast for ${about(leftSeconds)}, until it is full`,
+    );
+  const mayReach = `the database of ${name} may reach its quota in about ${about(leftSeconds)}: ${rate}`;
+  if (lasting !== undefined && compacts !== false) {
+    const why = `${mayReach}, and ${lasting.why}`;
+    return { problems: [{ ...lasting, severity: 'warning', member: name, why }] };
   }
-  if (isCompacted && leftSeconds <= soonSeconds && member.version.startsWith('3.3.'))
-    return {
-      unseen: `whether leases fill the database in about ${about(leftSeconds)}: etcd 3.3 does not count them`,
-    };
-  // The values themselves may grow.
-  if (isCompacted && member.activity?.hasCompacted && leftSeconds <= daySeconds) return mayGoOn;
-  const isSoon = leftSeconds <= soonSeconds && !isCompacted;
-  if (isSoon && isBurst && leftSeconds > hourSeconds) return mayGoOn;
-  if (isSoon && grownBytes < (leftSeconds < daySeconds ? noiseBytes : leastBytes)) return mayGoOn;
-  const hasCompactor = hasCompacted && retention > 0;
-  if (isSoon && (leftSeconds > hourSeconds || hasCompactor) && 'unseen' in compactions)
-    return compactions;
-  // What a compaction freed is missing from the growth, unless one comes in every watch.
-  const { hasCompacted: hasFreed, seconds = 0 } = member.activity ?? {};
-  if (!isSoon && hasFreed && !(retention > 0 && retention <= 2 * seconds)) return freedPages;
-  const { isRead, clause } = outlook(state, leftSeconds, { hasCompacted, isKept });
+  if (compacts === undefined && leftSeconds > hourSeconds)
+    return cannotTell(
+      'next-compaction',
+      `whether etcd is compacted within ${about(leftSeconds)}, before its database is full`,
+    );
+  const { assumption, isRead } = assumptionOf(state, leftSeconds);
   const { how, commands } = freeSpace(state);
-  return judged(
-    !isSoon
-      ? []
-      : [
-          {
-            severity: leftSeconds < daySeconds && isReal && isRead ? 'failure' : 'warning',
-            member: member.name,
-            why: `${mayReach}, ${clause}${newKeys > 0.5 ? '. Most writes add keys, which no compaction removes' : ''}`,
-            remedy: `${isBurst ? ifImport : ''}${newKeys > 0.5 ? `${fewerKeys}. Only a compaction frees deleted keys. ` : ''}${howToCompact(state)}, and ${how}`,
-            commands,
-          },
-        ],
-    isCompacted ? `${rate} ${hasFreed ? 'across' : 'between'} compactions` : rate,
+  const problem: Problem = {
+    code: 'fills-up',
+    severity:
+      leftSeconds < daySeconds && isSteady && isRead && compacts === false ? 'failure' : 'warning',
+    member: name,
+    why: `${mayReach}. This assumes that clients go on like this, and ${assumption}`,
+    remedy: `${lasting ? `${lasting.remedy}. ` : ''}${howToCompact(state)}, and ${how}`,
+    commands,
+  };
+  return { problems: [problem] };
+}
+
+/** Compactions come in time, and remove most of the growth. etcd does not report the bytes of the rest. */
+function judgeRest({ newKeys, leasesPerSecond, perSecond, leftSeconds }: Forecast): Judgement {
+  const share = Math.max(newKeys, (leaseBytes * leasesPerSecond) / perSecond);
+  if (leftSeconds > share * soonSeconds) return {};
+  return cannotTell(
+    'lasting-growth',
+    'whether clients go on adding keys or leases, which no compaction removes',
   );
 }
 
-/** What compactions will do about it, and whether drill has read all that decides this. */
-function outlook(
-  state: ClusterState,
-  leftSeconds: number,
-  { hasCompacted, isKept }: { readonly hasCompacted: boolean; readonly isKept: boolean },
-) {
-  const unless = 'unless it is compacted before';
-  const isExpected = hasCompacted || apiServersCompact(state);
-  if (mayHideRetention(state))
+/** Undefined if something has compacted, and drill cannot tell when it will again. */
+function compactsInTime(state: ClusterState, forecast: Forecast): boolean | undefined {
+  const schedule = scheduleOf(state);
+  const last = lastCompaction(state);
+  const { hasRun = false, quietSeconds = 0 } = last ?? {};
+  const hasEverRun = hasRun || compactedTo(state) > 0;
+  if (schedule === undefined)
+    return hasEverRun && quietSeconds < daySeconds + hourSeconds ? undefined : false;
+  const { keptSeconds, everySeconds } = schedule;
+  const keptBytes = forecast.perSecond * keptSeconds;
+  if (keptBytes > forecast.quotaBytes) return false;
+  // No compaction frees the newest values, of whose size drill has only an estimate.
+  if (keptBytes + (estimatedBytes(state) ?? 0) > forecast.quotaBytes) return undefined;
+  const dueSeconds = (hasRun ? everySeconds : keptSeconds) - quietSeconds;
+  const isOverdue = dueSeconds < -everySeconds;
+  if (!isOverdue && forecast.leftSeconds > Math.max(dueSeconds, firstTurn(state))) return true;
+  // By their number, etcd compacts only once it has enough revisions.
+  if (compactorOf(state).by === 'count') return undefined;
+  return hasEverRun && (isOverdue || !hasRun) ? undefined : false;
+}
+
+/** In how many seconds a compactor that has just started first compacts. */
+function firstTurn(state: ClusterState): number {
+  const compactor = compactorOf(state);
+  // etcd does not know when API servers started. They make room at their second turn.
+  if (compactor.by === 'api-servers') return 2 * turnSeconds;
+  const leader = state.members.find(isLeader);
+  const upSeconds = (Date.parse(state.takenAt) - ((leader && startOf(leader)) ?? 0)) / 1000;
+  return compactor.by === 'time' ? compactor.seconds - upSeconds : 0;
+}
+
+/** Growth that no compaction removes, if it is most of it. Clients may yet delete the keys, and leases may expire. */
+function lastingGrowth(state: ClusterState, { newKeys, leasesPerSecond, perSecond }: Forecast) {
+  if (leaseBytes * leasesPerSecond >= perSecond / 2)
     return {
-      isRead: false,
-      clause: isExpected
-        ? unless
-        : 'unless a variable or a file turns on compaction, which has not run yet',
+      code: 'gains-leases',
+      why: `it gains ${amount(Math.round(leasesPerSecond), 'lease')} per second, which no compaction removes`,
+      remedy:
+        'Find the client that grants the leases. It should revoke them, reuse them, or ask for a shorter TTL',
     };
-  if (clientsMayCompact(state))
-    return { isRead: false, clause: 'unless a client compacts it before' };
-  if (apiServersMayBegin(state, leftSeconds))
-    return { isRead: false, clause: 'unless API servers compact it before' };
-  const retention = keptSeconds(state);
-  // etcd does not know when API servers or other clients will compact.
-  const isRead = !apiServersCompact(state) && (retention > 0 || keptRevisions(state) !== undefined);
-  const firstSeconds = !hasCompacted && isRead ? firstRoom(state) : Infinity;
-  if (isKept || firstSeconds < leftSeconds)
-    return { isRead, clause: `and compactions keep everything for up to ${about(retention)}` };
-  if (firstSeconds < Infinity)
-    return mayFreeOlderHistory(state, leftSeconds)
-      ? { isRead: false, clause: 'unless the first compaction frees enough old revisions' }
-      : { isRead, clause: 'and the first compaction that makes room comes later' };
-  if (jobMayCompact(state, leftSeconds) && 'problems' in compaction(state))
-    return { isRead: false, clause: 'unless a job compacts it again' };
-  if (!isExpected || 'problems' in compaction(state))
-    return { isRead: true, clause: 'and nothing is compacted' };
-  return { isRead, clause: unless };
+  if (newKeys <= 0.5) return undefined;
+  return {
+    code: 'gains-keys',
+    why: 'most writes add keys, which no compaction removes',
+    remedy: `Find the client that adds keys, and delete those you no longer need, or ${howToRaiseQuota(state)}`,
+  };
+}
+
+/** `isRead`: drill has read every setting that decides it, and has no reason to expect less growth or another compaction. */
+function assumptionOf(state: ClusterState, leftSeconds: number) {
+  const compactor = compactorOf(state);
+  const keptSeconds = scheduleOf(state)?.keptSeconds ?? Infinity;
+  if (compactor.by === 'unknown')
+    return {
+      assumption: 'that no variable or file turns on a compaction that comes in time',
+      isRead: false,
+    };
+  const { hasRun = true, quietSeconds = 0 } = lastCompaction(state) ?? {};
+  const isNear = leftSeconds <= hourSeconds;
+  if (isScheduled(compactor) && keptSeconds < Infinity)
+    return {
+      assumption: `that compactions keep everything for ${about(keptSeconds)}`,
+      isRead: isNear || !hasRun,
+    };
+  // A job may not have had its first turn yet.
+  const isRead = compactor.by !== 'api-servers' && (isNear || quietSeconds >= hourSeconds);
+  return { assumption: 'that no client compacts it before', isRead };
 }
 
 function about(seconds: number): string {
-  const [unit, size]: [string, number] =
-    seconds < 2 * hourSeconds
-      ? ['minute', 60]
-      : seconds < 2 * daySeconds
-        ? ['hour', hourSeconds]
-        : ['day', daySeconds];
-  return amount(Math.max(1, Math.round(seconds / size)), unit);
+  const rounded = (size: number): number => Math.max(1, Math.round(seconds / size));
+  if (seconds < 2 * hourSeconds) return amount(rounded(60), 'minute');
+  return seconds < 2 * daySeconds
+    ? amount(rounded(hourSeconds), 'hour')
+    : amount(rounded(daySeconds), 'day');
 }

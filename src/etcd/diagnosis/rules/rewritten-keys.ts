@@ -1,28 +1,39 @@
 import { losesRewrittenKeys } from '../free-space.ts';
-import { mayHideRetention, retentionOf } from '../retention.ts';
+import { startOf } from '../members.ts';
+import { compactorOf } from '../retention.ts';
 import { looksBack } from '../revision-to-compact.ts';
-import { judged, type Problem, type Rule } from '../rule.ts';
+import { defineRule, type Problem } from '../rule.ts';
+import type { ClusterState } from '../state.ts';
 
 /** Seen with 3.6.16: if a compaction ends at such a transaction, its keys are gone from all members. */
-export const rewrittenKeys: Rule = (state) => {
-  const { members, revision, compactTo, rewrittenAt } = state;
-  if (compactTo === undefined) return { unseen: 'the newest transactions' };
-  const isNewest = compactTo === 'none' || compactTo < revision;
-  const which = isNewest ? 'the newest transaction' : `the transaction of revision ${rewrittenAt}`;
-  const retentionMs = 1000 * retentionOf(state);
-  // A member first compacts one retention after its start.
-  const tomorrowMs = Date.parse(state.takenAt ?? '') + 86_400_000;
-  const isFar = members.every(({ startedAtMs = 0 }) => startedAtMs + retentionMs > tomorrowMs);
-  // Only a periodic compaction is known to reach the newest revision.
-  const isSure = isNewest && retentionMs > 0 && !isFar && !mayHideRetention(state);
-  const problem: Problem = {
-    severity: isSure ? 'failure' : 'warning',
-    why: `${which} deleted and rewrote the same keys, and compacting to its revision would lose them (https://github.com/etcd-io/etcd/issues/22376). A periodic compaction goes to the revision that was the newest one retention ago`,
-    remedy:
-      'Write the same keys again with a plain put, and change the client to delete and write in separate transactions',
-  };
-  return judged(
-    (isNewest || rewrittenAt !== undefined) && members.some(losesRewrittenKeys) ? [problem] : [],
-    `a compaction to any of the last ${looksBack} revisions keeps every key`,
+export const rewrittenKeys = defineRule({
+  name: 'rewritten-keys',
+  needs: ['newestWrites'],
+  judge(state) {
+    const { compactTo, rewrittenAt } = state.newestWrites.value;
+    const isNewest = compactTo === 'none' || compactTo < state.revision;
+    if (!(isNewest || rewrittenAt !== undefined) || !losesRewrittenKeys(state))
+      return { passed: `a compaction to any of the last ${looksBack} revisions keeps every key` };
+    const which = isNewest
+      ? 'the newest transaction'
+      : `the transaction of revision ${rewrittenAt}`;
+    const problem: Problem = {
+      code: 'rewritten',
+      severity: isNewest && compactsWithinADay(state) ? 'failure' : 'warning',
+      why: `${which} deleted and rewrote the same keys, and compacting to its revision would lose them (https://github.com/etcd-io/etcd/issues/22376). A periodic compaction goes to the revision that was the newest one retention ago`,
+      remedy:
+        'Write the same keys again with a plain put, and change the client to delete and write in separate transactions',
+    };
+    return { problems: [problem] };
+  },
+});
+
+/** Only a periodic compaction is known to reach the newest revision. The first comes one retention after the start. */
+function compactsWithinADay(state: ClusterState): boolean {
+  const compactor = compactorOf(state);
+  if (compactor.by !== 'time') return false;
+  const tomorrowMs = Date.parse(state.takenAt) + 86_400_000;
+  return state.members.some(
+    (each) => (startOf(each) ?? 0) + 1000 * compactor.seconds <= tomorrowMs,
   );
-};
+}

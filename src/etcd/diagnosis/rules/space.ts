@@ -1,113 +1,66 @@
 import { bytes, sentenceCase } from '../../../lib/format.ts';
-import { nameList } from '../../../lib/listed.ts';
-import { hiddenQuota } from '../compare-members.ts';
+import {
+  fullFrom,
+  howToAlignQuotas,
+  ifLittleToFree,
+  mostBelow,
+  warnFrom,
+} from '../database-size.ts';
 import { howToRaiseQuota } from '../distribution.ts';
 import { freeSpace } from '../free-space.ts';
 import { quotaOf } from '../member-quota.ts';
-import { sampled } from '../read-prefixes.ts';
-import { judged, type Rule } from '../rule.ts';
-import type { ClusterState, MemberState } from '../state.ts';
-import { unreached } from '../unreached.ts';
+import { answering, hasAlarm } from '../members.ts';
+import { cannotTell, defineRule, gapFor, type Problem } from '../rule.ts';
+import type { ClusterState, Status } from '../state.ts';
 
-/** Shares of the quota. A full database stops all writes. */
-export const warnFrom = 0.8;
-export const fullFrom = 0.9;
 /** The largest request that etcd accepts by default, with a reserve. */
 const requestBytes = 2 * 1024 ** 2;
 
-export const space: Rule = (state) => {
-  // The alarm says it already.
-  if (state.alarms.some(({ alarm }) => alarm === 'NOSPACE')) return { problems: [] };
-  const known = state.members.flatMap((member) => {
-    const quotaBytes = quotaOf(member);
-    return quotaBytes === undefined ? [] : { ...member, quotaBytes };
-  });
-  const [fullest] = known
-    .map((member) => ({ ...member, share: member.dbSizeBytes / member.quotaBytes }))
-    .toSorted((a, b) => b.share - a.share);
-  if (fullest === undefined) return { unseen: hiddenQuota };
-  const { name, share, quotaBytes } = fullest;
-  const untold = [
-    ...state.members.filter((each) => each.id !== undefined && !quotaOf(each)),
-    ...unreached(state),
-  ];
-  const current = currentBytes(state, quotaBytes);
-  const { how, commands } = freeSpace(state);
-  const align = howToAlignQuotas(state);
-  const used = `${(100 * share).toFixed(share > 0.1 ? 0 : 1)}% of its quota of ${bytes(quotaBytes)}`;
-  return judged(
-    share < warnFrom
-      ? []
-      : [
-          {
-            severity: known.some(isAlmostFull) ? 'failure' : 'warning',
-            member: name,
-            why: `the database of ${name} uses ${used}${mostBelow(state)}: nobody can write once it is full`,
-            remedy:
-              align ??
-              (current === undefined
-                ? `${sentenceCase(how)}, or ${howToRaiseQuota(state)}`
-                : littleToFree(state, current, how)),
-            ...(align === undefined && { commands }),
-          },
-        ],
-    quotaBytes === Infinity ? 'the databases have no quota' : `the fullest database uses ${used}`,
-    untold.length > 0 && `the quota of ${nameList(untold)}`,
-  );
-};
+/** A full database stops all writes. */
+export const space = defineRule({
+  name: 'space',
+  needs: ['status'],
+  judge(state, members) {
+    // The alarm says it already.
+    if (hasAlarm(state, 'NOSPACE')) return {};
+    const known = answering(state).flatMap((member) => {
+      const quota = quotaOf(member);
+      return quota === undefined ? [] : { ...member, quota, share: member.dbSizeBytes / quota };
+    });
+    const [fullest] = known.toSorted((a, b) => b.share - a.share);
+    // With `--listen-client-http-urls`, as in k3s and RKE2, they serve only gRPC.
+    if (fullest === undefined)
+      return cannotTell(
+        'hidden-quota',
+        'the quota of the database, because the client ports serve no metrics: `--on` with hosts or containers reads it',
+      );
+    const { name, share, quota } = fullest;
+    const untold = members.filter((member) => quotaOf(member) === undefined);
+    const gaps = gapFor(untold, 'quota', (names) => `the quota of ${names}`);
+    if (quota === Infinity) return { gaps, passed: 'the databases have no quota' };
+    const used = `${(100 * share).toFixed(share > 0.1 ? 0 : 1)}% of its quota of ${bytes(quota)}`;
+    if (share < warnFrom) return { gaps, passed: `the fullest database uses ${used}` };
+    const problem: Problem = {
+      code: 'almost-full',
+      severity: known.some((each) => isAlmostFull(each, each.quota)) ? 'failure' : 'warning',
+      member: name,
+      why: `the database of ${name} uses ${used}${mostBelow(state)}: nobody can write once it is full`,
+      ...howToMakeRoom(state, quota),
+    };
+    return { problems: [problem], gaps };
+  },
+});
 
 /** A file that is mostly free does not grow. But etcd refuses a request that does not fit between its size and the quota. */
-function isAlmostFull(member: MemberState & { readonly quotaBytes: number }): boolean {
-  const { dbSizeBytes, inUseBytes = dbSizeBytes, quotaBytes } = member;
-  const hasRoom = inUseBytes < dbSizeBytes / 2 && dbSizeBytes + requestBytes < quotaBytes;
-  return dbSizeBytes / quotaBytes >= fullFrom && !hasRoom;
+function isAlmostFull({ dbSizeBytes, inUseBytes = dbSizeBytes }: Status, quota: number): boolean {
+  const hasRoom = inUseBytes < dbSizeBytes / 2 && dbSizeBytes + requestBytes < quota;
+  return dbSizeBytes / quota >= fullFrom && !hasRoom;
 }
 
-/** The smallest quota stops the whole cluster. Undefined unless all databases have room in the largest one. */
-export function howToAlignQuotas({ members }: ClusterState): string | undefined {
-  const largest = Math.max(...members.map((member) => quotaOf(member) ?? 0));
-  const smaller = members.filter((member) => (quotaOf(member) ?? largest) < largest);
-  const hasRoom = members.every(({ dbSizeBytes }) => dbSizeBytes < warnFrom * largest);
-  return smaller.length > 0 && hasRoom
-    ? `Other members have a larger quota, with enough room: restart ${nameList(smaller)} with \`--quota-backend-bytes=${largest === Infinity ? -1 : largest}\`, too`
-    : undefined;
+function howToMakeRoom(state: ClusterState, quota: number): Pick<Problem, 'remedy' | 'commands'> {
+  const align = howToAlignQuotas(state);
+  if (align !== undefined) return { remedy: align };
+  const { how, commands } = freeSpace(state);
+  const usual = `${sentenceCase(how)}, or ${howToRaiseQuota(state)}`;
+  return { remedy: ifLittleToFree(state, quota, how) ?? usual, commands };
 }
-
-/** The largest prefix, as an estimate. Nothing unless it takes most of the database. */
-export function mostBelow(state: Pick<ClusterState, 'members' | 'prefixes'>): string {
-  const { members, prefixes = [] } = state;
-  if (estimatedBytes(state) === undefined) return '';
-  // Old revisions and free pages take the rest, and they may be those of any prefix.
-  const all = Math.max(...members.map(({ dbSizeBytes }) => dbSizeBytes));
-  const [largest] = prefixes;
-  if (!largest?.prefix || largest.bytes <= all / 2) return '';
-  const { prefix, keys } = largest;
-  const assumed =
-    keys > sampled
-      ? ` if all ${keys.toLocaleString('en')} keys there are as large as the first ${sampled}`
-      : '';
-  return ` (most of it is below ${prefix}${assumed})`;
-}
-
-/** What the newest values of all keys take, if that alone fills most of the quota: no compaction removes them. */
-export function currentBytes(
-  state: Pick<ClusterState, 'members' | 'prefixes'>,
-  quotaBytes: number,
-): number | undefined {
-  const all = estimatedBytes(state) ?? 0;
-  return all > warnFrom * quotaBytes ? all : undefined;
-}
-
-/** Of the newest values. Undefined if it exceeds what the database has in use: the sampled keys are not typical. */
-export function estimatedBytes({
-  members,
-  prefixes = [],
-}: Pick<ClusterState, 'members' | 'prefixes'>): number | undefined {
-  const all = prefixes.reduce((sum, each) => sum + each.bytes, 0);
-  const inUse = members.map(({ inUseBytes, dbSizeBytes }) => inUseBytes ?? dbSizeBytes);
-  return all <= Math.max(...inUse) ? all : undefined;
-}
-
-/** The estimate may be wrong, so the advice begins with a compaction, and only then deletes keys. */
-export const littleToFree = (state: ClusterState, current: number, how: string): string =>
-  `A sample of keys suggests that the newest values alone take about ${bytes(current)}, which no compaction frees. If so, delete keys you no longer need and run this again, or ${howToRaiseQuota(state)}. To find out, ${how}`;

@@ -1,9 +1,8 @@
 import minorOf from 'semver/functions/minor.js';
-import type { MemberState } from '../../diagnosis/state.ts';
 import { isSwitchedOn } from '../../is-switched-on.ts';
-import type { Rule } from '../rule.ts';
+import type { MemberFacts, Rule } from '../rule.ts';
 
-type Settings = NonNullable<MemberState['settings']>;
+type Settings = NonNullable<MemberFacts['settings']>;
 
 interface Conflict {
   /** The minor version that first reads one of the settings. */

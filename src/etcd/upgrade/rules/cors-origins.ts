@@ -1,5 +1,5 @@
 import minorOf from 'semver/functions/minor.js';
-import { settingOf } from '../../diagnosis/retention.ts';
+import { settingOf } from '../../diagnosis/settings.ts';
 import type { Rule } from '../rule.ts';
 
 const origin = /^(?:http|unix)s?:\/\/[^/]*:\d*$/;
@@ -10,7 +10,7 @@ export const corsOrigins: Rule = ({ members }, to) =>
     const { name, version, commandLine } = member;
     if (!version.startsWith('3.3.') || minorOf(to) < 4) return [];
     // An empty variable or key counts as not set.
-    const value = settingOf(member, 'cors') || (commandLine?.includes('--cors=') ? '' : '*');
+    const value = settingOf(member, 'cors') || (commandLine.value?.includes('--cors=') ? '' : '*');
     if (value === '*' || value.split(',').every((each) => origin.test(each.trim()))) return [];
     return {
       rule: 'cors-origins',

@@ -1,5 +1,5 @@
 import minorOf from 'semver/functions/minor.js';
-import { settingOf } from '../../diagnosis/retention.ts';
+import { settingOf } from '../../diagnosis/settings.ts';
 import type { Rule } from '../rule.ts';
 import { withoutSetting } from './removed-flags.ts';
 

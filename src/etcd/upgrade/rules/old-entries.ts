@@ -1,7 +1,6 @@
 import minorOf from 'semver/functions/minor.js';
 import { fixesOf, hasFlaw } from '../../releases/releases.ts';
-import type { ClusterState, MemberState } from '../../diagnosis/state.ts';
-import type { Rule } from '../rule.ts';
+import type { Facts, MemberFacts, Rule } from '../rule.ts';
 
 /**
  * The first releases of 3.7 panic if they replay log entries of 3.5 or older (`unmarshal should never fail`). They
@@ -31,7 +30,7 @@ export const oldEntries: Rule = ({ clusterVersion, members, oldEntriesUpTo }, to
 
 const panics = (version: string): boolean => hasFlaw(version, 'log entries of 3.5');
 
-function mayReplay({ snapshotIndex }: MemberState, upTo: ClusterState['oldEntriesUpTo']): boolean {
+function mayReplay({ snapshotIndex }: MemberFacts, upTo: Facts['oldEntriesUpTo']): boolean {
   if (upTo === 0) return false;
   return upTo === 'unknown' || snapshotIndex === 'unknown' || snapshotIndex < upTo;
 }

@@ -1,8 +1,7 @@
 import { createHash } from 'node:crypto';
 import minorOf from 'semver/functions/minor.js';
-import type { ClusterState } from '../../diagnosis/state.ts';
 import { hasFlaw, releaseToChoose } from '../../releases/releases.ts';
-import type { Rule } from '../rule.ts';
+import type { Facts, Rule } from '../rule.ts';
 
 /**
  * Older releases write a promotion only to the old store. 3.6 reads the new one, where the member is still a learner, and
@@ -34,8 +33,8 @@ export const promotedLearners: Rule = (facts, to) => {
 };
 
 /** etcd derives the id of a cluster from the ids of its first members, which never were learners. */
-export function hasFirstMembers({ members, clusterId }: ClusterState): boolean {
-  const ids = members.map(({ id = '' }) => id.padStart(16, '0')).toSorted();
+export function hasFirstMembers({ members, clusterId }: Facts): boolean {
+  const ids = members.map(({ id }) => id.padStart(16, '0')).toSorted();
   const hash = createHash('sha1').update(ids.join(''), 'hex').digest();
   return hash.readBigUInt64BE(0).toString(16) === clusterId;
 }

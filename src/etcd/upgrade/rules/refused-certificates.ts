@@ -1,23 +1,17 @@
 import minorOf from 'semver/functions/minor.js';
 import { listed, nameList } from '../../../lib/listed.ts';
-import { neverAcceptsSha1, peersIn } from '../../diagnosis/peer-certificates.ts';
-import {
-  clientCertificate,
-  ofAuthority,
-  peerCertificateOf,
-} from '../../diagnosis/read-certificates.ts';
-import { settingOf } from '../../diagnosis/retention.ts';
-import { verifiesClients } from '../../diagnosis/rules/certificates.ts';
-import type { ClusterState } from '../../diagnosis/state.ts';
+import { certificatesInUse, whose } from '../../diagnosis/certificates.ts';
+import { peersIn } from '../../diagnosis/peer-certificates.ts';
+import { settingOf } from '../../diagnosis/settings.ts';
 import { type Feature, supports } from '../../releases/features.ts';
-import type { Rule } from '../rule.ts';
+import type { Facts, MemberFacts, Rule } from '../rule.ts';
 
 /** Certificates that work with the release of the members, and that `to` refuses. */
 export const refusedCertificates: Rule = (state, to) =>
-  [sha1, malformed, commasInNames].flatMap((rule) => rule(state, to));
+  [sha1, negativeSerials, commasInNames].flatMap((rule) => rule(state, to));
 
 /** The members that get this feature with the change. */
-export const gaining = ({ members }: ClusterState, to: string, feature: Feature) =>
+export const gaining = ({ members }: Facts, to: string, feature: Feature) =>
   members.filter(
     ({ version }) => version !== '' && supports(to, feature) && !supports(version, feature),
   );
@@ -26,18 +20,11 @@ export const gaining = ({ members }: ClusterState, to: string, feature: Feature)
 const sha1: Rule = (state, to) => {
   // These members show that they stop below the weak signature. `doubtful-certificates` asks whether they started with it.
   const working = (state.members.every(neverAcceptsSha1) ? peersIn(state) : []).flatMap(
-    ({ own, isRenewed }) => (isRenewed ? [] : own.whose),
+    ({ own, isRenewed }) => (isRenewed ? [] : own),
   );
-  const weak = (state.certificates ?? [])
-    .filter(({ hasSha1 }) => hasSha1)
-    .map(({ whose }) => whose)
-    .filter((whose) =>
-      whose === clientCertificate
-        ? verifiesClients(state)
-        : whose.startsWith(peerCertificateOf('')) &&
-          state.members.length > 1 &&
-          !working.includes(whose),
-    );
+  const weak = certificatesInUse(state)
+    .filter((each) => each.hasSha1 && each.role !== 'server' && !working.includes(each))
+    .map(whose);
   if (weak.length === 0 || minorOf(to) < 4) return [];
   return [
     {
@@ -49,49 +36,25 @@ const sha1: Rule = (state, to) => {
   ];
 };
 
-const malformed: Rule = (state, to) => {
-  const { certificates = [] } = state;
-  const isRead = (whose: string): boolean =>
-    whose.endsWith(` the ${ofAuthority}`)
-      ? verifiesClients(state) || certificates.some(({ isSigned }) => isSigned)
-      : !whose.startsWith(clientCertificate) || verifiesClients(state);
-  return malformations.flatMap(({ rule, field, since, flaw, first }) => {
-    if (gaining(state, to, since).length === 0) return [];
-    const refused = certificates.flatMap((each) =>
-      each[field] && isRead(each.whose) ? each.whose : [],
-    );
-    const why = `${listed(refused)} ${refused.length === 1 ? 'has' : 'have'} ${flaw}, which ${to} refuses`;
-    return refused.length > 0 ? { rule, why, first } : [];
-  });
+/** Before, `GODEBUG=x509sha1=1` allowed it. The same release of Go began to refuse both. */
+const neverAcceptsSha1 = ({ version }: MemberFacts): boolean =>
+  version !== '' && supports(version, 'refusal of repeated policies');
+
+const negativeSerials: Rule = (state, to) => {
+  const refused = certificatesInUse(state).filter(({ hasNegativeSerial }) => hasNegativeSerial);
+  if (refused.length === 0 || gaining(state, to, 'refusal of negative serial numbers').length === 0)
+    return [];
+  return [
+    {
+      rule: 'negative-serials',
+      why: `${listed(refused.map(whose))} ${refused.length === 1 ? 'has' : 'have'} a negative serial number, which ${to} refuses`,
+      first: 'Issue new certificates with positive serial numbers.',
+    },
+  ];
 };
 
-const malformations = [
-  {
-    rule: 'negative-serials',
-    field: 'hasNegativeSerial',
-    since: 'refusal of negative serial numbers',
-    flaw: 'a negative serial number',
-    first: 'Issue new certificates with positive serial numbers.',
-  },
-  {
-    rule: 'critical-extensions',
-    field: 'hasCriticalHint',
-    // The same release of Go began to refuse both.
-    since: 'refusal of negative serial numbers',
-    flaw: 'a key identifier or `authorityInfoAccess` that is marked critical',
-    first: 'Issue new certificates in which these extensions are not critical.',
-  },
-  {
-    rule: 'repeated-policies',
-    field: 'hasRepeatedPolicy',
-    since: 'refusal of repeated policies',
-    flaw: 'the same policy twice in `certificatePolicies`',
-    first: 'Issue new certificates that list each policy once.',
-  },
-] as const;
-
 const commasInNames: Rule = (state, to) => {
-  const names = (state.certificates ?? []).flatMap(({ commonName = '' }) =>
+  const names = (state.certificates.value ?? []).flatMap(({ commonName = '' }) =>
     commonName.includes(',') ? commonName : [],
   );
   const splitting = gaining(state, to, 'lists of allowed names').filter((member) =>

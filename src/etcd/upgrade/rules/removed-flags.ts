@@ -2,9 +2,8 @@ import minorOf from 'semver/functions/minor.js';
 import { isSwitchedOn } from '../../is-switched-on.ts';
 import { flagsLackedBy } from '../../releases/features.ts';
 import { minorVersions } from '../../releases/minor-versions.ts';
-import { settingOf } from '../../diagnosis/retention.ts';
-import type { ClusterState, MemberState } from '../../diagnosis/state.ts';
-import type { Rule } from '../rule.ts';
+import { hasSetting, settingOf } from '../../diagnosis/settings.ts';
+import type { Facts, MemberFacts, Rule } from '../rule.ts';
 
 /** Flags with which `to` does not start, and ignored variables without which members refuse each other. */
 export const removedFlags: Rule = ({ members }, to) =>
@@ -31,18 +30,12 @@ export const removedFlags: Rule = ({ members }, to) =>
     ];
   });
 
-/** As a flag, a variable or a key. */
-export const hasSetting = (
-  { commandLine = [], flags = commandLine }: MemberState,
-  name: string,
-): boolean => flags.some((each) => asFlag(each.replaceAll(/^-+|=.*/g, '')) === `--${name}`);
-
 /** Whether it is known to listen without TLS. */
-export const isPlain = (member: MemberState, side: 'client' | 'peer'): boolean =>
+export const isPlain = (member: MemberFacts, side: 'client' | 'peer'): boolean =>
   !/s:/.test(settingOf(member, `listen-${side}-urls`)?.replaceAll(/\/\/[^,]*/g, '') ?? 'https:');
 
 /** What breaks if a member loses this setting, and what to do; undefined if nothing does. */
-export function withoutSetting(flag: string, member: MemberState): [string, string] | undefined {
+export function withoutSetting(flag: string, member: MemberFacts): [string, string] | undefined {
   const side = /^--(?:experimental-)?peer-/.test(flag) ? 'peer-' : '';
   const has = (name: string): boolean => hasSetting(member, side + name);
   if (isPlain(member, side ? 'peer' : 'client')) return undefined;
@@ -84,10 +77,9 @@ function isUnknownLevel(flag: string, to: string): boolean {
 }
 
 /** The flags with their values where known, and one entry per feature gate or option of tokens. */
-function flagsOf(
-  { commandLine = [], flags = commandLine, settings = {} }: MemberState,
-  to: string,
-): string[] {
+function flagsOf(member: MemberFacts, to: string): string[] {
+  const commandLine = member.commandLine.value ?? [];
+  const { flags = commandLine, settings = {} } = member;
   // A release ignores a variable that it does not know, but refuses a wrong value in one that it knows.
   const set = [
     'auth-token',
@@ -121,7 +113,7 @@ const gates = '--feature-gates=';
 const tokens = '--auth-token=';
 
 /** The default logger of 3.4 writes to one standard stream. */
-const lacksZap = (member: MemberState, to: string): boolean =>
+const lacksZap = (member: MemberFacts, to: string): boolean =>
   minorOf(to) === 4 &&
   /^3\.(?!4\.)/.test(member.version) &&
   !flagsOf(member, to).includes('--logger=zap') &&
@@ -150,7 +142,7 @@ const addedAfter = (version: string): readonly string[] =>
   minorVersions[minorOf(version) + 1]?.addedFlags ?? [];
 
 /** Variables, and settings in files, that are lost: etcd starts without them, and at most logs a warning. */
-export function ignoredVariables({ members }: Pick<ClusterState, 'members'>, to: string): string[] {
+export function ignoredVariables({ members }: Pick<Facts, 'members'>, to: string): string[] {
   const isUnknown = isUnknownTo(to);
   const variables = members.flatMap(({ flags = [] }) =>
     flags.filter((each) => !each.startsWith('-') && isUnknown(asFlag(each))),

@@ -1,5 +1,5 @@
 import minorOf from 'semver/functions/minor.js';
-import { listedAs } from '../../diagnosis/commands.ts';
+import { listedAs } from '../../diagnosis/members.ts';
 import type { Rule } from '../rule.ts';
 
 /** Before 3.7, every announced URL needs a host and a port. */
@@ -10,8 +10,8 @@ export const socketAddresses: Rule = (state, to) => [
 
 /** Only 3.3 accepts such a URL, which a template makes of an empty variable. */
 const withoutHost: Rule = (state, to) =>
-  (minorOf(to) > 3 ? state.members : []).flatMap(({ name, version }) => {
-    const url = listedAs(state, name)?.clientUrls.find((each) => /^https?:\/\/:/.test(each));
+  (minorOf(to) > 3 ? state.members : []).flatMap(({ id, name, version }) => {
+    const url = listedAs(state, { id })?.clientUrls.find((each) => /^https?:\/\/:/.test(each));
     if (url === undefined || !version.startsWith('3.3.')) return [];
     return {
       rule: 'socket-addresses',
@@ -21,8 +21,8 @@ const withoutHost: Rule = (state, to) =>
   });
 
 const sockets: Rule = (state, to) =>
-  (minorOf(to) < 7 ? state.members : []).flatMap(({ name }) => {
-    const { clientUrls = [], peerUrls = [] } = listedAs(state, name) ?? {};
+  (minorOf(to) < 7 ? state.members : []).flatMap(({ id, name }) => {
+    const { clientUrls = [], peerUrls = [] } = listedAs(state, { id }) ?? {};
     const url = [...clientUrls, ...peerUrls].find((each) => /^unixs?:(?!\/\/[^/]+:)/.test(each));
     if (url === undefined) return [];
     return {

@@ -1,6 +1,5 @@
 import minorOf from 'semver/functions/minor.js';
-import type { MemberState } from '../../diagnosis/state.ts';
-import type { Rule } from '../rule.ts';
+import type { MemberFacts, Rule } from '../rule.ts';
 
 /**
  * From 3.6 on, the storage version follows the cluster version; until then a change is in progress. A patch release can
@@ -9,7 +8,7 @@ import type { Rule } from '../rule.ts';
 export const storageVersionPending: Rule = ({ clusterVersion, members }, to) => {
   const now = minorOf(clusterVersion);
   const mustMatch = now >= 6 && minorOf(to) !== now;
-  const isPending = ({ version, storageVersion: storage }: MemberState): boolean =>
+  const isPending = ({ version, storageVersion: storage }: MemberFacts): boolean =>
     // Of a member that does not answer, another rule says so.
     version !== '' &&
     ((storage !== undefined && minorOf(storage) > now) ||

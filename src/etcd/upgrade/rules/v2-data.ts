@@ -1,9 +1,8 @@
 import minorOf from 'semver/functions/minor.js';
-import type { ClusterState, MemberState } from '../../diagnosis/state.ts';
+import { hasSetting } from '../../diagnosis/settings.ts';
 import { isSwitchedOn } from '../../is-switched-on.ts';
 import { features } from '../../releases/features.ts';
-import type { Rule } from '../rule.ts';
-import { hasSetting } from './removed-flags.ts';
+import type { Facts, MemberFacts, Rule } from '../rule.ts';
 
 const [checksLog] = features['check for v2 data in the log'];
 const check = `\`etcdutl check v2store --data-dir DIR\` of etcd 3.5 (${checksLog} or later)`;
@@ -24,7 +23,7 @@ export const turnsV2Off = (from: string, to: string): boolean =>
   minorOf(from) < optionalIn && minorOf(to) >= optionalIn && minorOf(to) < removedIn;
 
 /** drill's probe misses the v2 API on a separate port for HTTP. */
-const servesV2 = ({ version, settings }: MemberState): boolean =>
+const servesV2 = ({ version, settings }: MemberFacts): boolean =>
   isSwitchedOn(settings?.['enable-v2']) && version !== '' && minorOf(version) < removedIn;
 
 /** 3.6 dies at its start with `detected disallowed custom content in v2store`. Drills know that there is none. */
@@ -68,7 +67,7 @@ export const v2Data: Rule = ({ clusterVersion, members, v2Keys = 'none' }, to) =
       );
 };
 
-type V2Keys = NonNullable<ClusterState['v2Keys']>;
+type V2Keys = NonNullable<Facts['v2Keys']>;
 
 /** What counts after `--v2store-checked`: a member may go on serving the v2 API only if `to` has it. */
 export const confirmedV2Keys = (seen: V2Keys, to: string): V2Keys =>
