@@ -32,5 +32,3 @@ export function readBytes(path: string, limitBytes: number = sizeLimits.written)
     );
   return readFileSync(path);
 }
-
-export const textOf = (content: Buffer): string => new TextDecoder().decode(content);
