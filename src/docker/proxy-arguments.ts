@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
+import { isLoopback } from '../etcd/endpoint.ts';
 import { configFolder, readJson } from './docker-context.ts';
 
 const variables = { httpProxy: 'http_proxy', httpsProxy: 'https_proxy', noProxy: 'no_proxy' };
@@ -18,7 +19,13 @@ export function proxyArguments(env: NodeJS.ProcessEnv): Record<string, string> {
   const configured = existsSync(file) ? readJson(file, configSchema).proxies['default'] : undefined;
   const found = Object.entries(variables).map(([field, name]) => [
     name,
-    configured?.[field] ?? env[name] ?? env[name.toUpperCase()],
+    configured?.[field] ?? ifReachable(env[name] ?? env[name.toUpperCase()]),
   ]);
   return Object.fromEntries(found.filter(([, value]) => value !== undefined));
+}
+
+/** A build has its own loopback, where no proxy of this machine listens. */
+function ifReachable(proxy: string | undefined): string | undefined {
+  const host = URL.parse(proxy ?? '')?.hostname;
+  return isLoopback(`${host}:0`) ? undefined : proxy;
 }

@@ -85,7 +85,7 @@ test('builds from a Dockerfile if a registry has the base image, with the proxy 
   await followProgress(engine, await engine.docker.getImage(base).push({ authconfig: {} }));
   await engine.docker.getImage(base).remove();
   const tag = `${repository}:built`;
-  vi.stubEnv('http_proxy', 'http://127.0.0.1:3128');
+  vi.stubEnv('http_proxy', 'http://proxy.invalid');
   try {
     const image = await buildDebianImage(
       { engine, announce },
@@ -97,7 +97,7 @@ test('builds from a Dockerfile if a registry has the base image, with the proxy 
       command: ['sh', '-c', 'cat /called; echo "now: $http_proxy"'],
     });
     expect(output).toBe(
-      'update through http://127.0.0.1:3128\ninstall through http://127.0.0.1:3128\nnow: \n',
+      'update through http://proxy.invalid\ninstall through http://proxy.invalid\nnow: \n',
     );
   } finally {
     vi.unstubAllEnvs();
