@@ -1,8 +1,8 @@
 import { DrillError } from '../../lib/errors.ts';
 import { engineErrorText } from '../docker-errors.ts';
 import { proxyArguments } from '../proxy-arguments.ts';
-import { hasProgram } from '../setup/run-program.ts';
 import { buildImage } from './build-image.ts';
+import { missingPackages } from './debian-rootfs.ts';
 import type { ImageContext } from './etcd-image.ts';
 import { pullImage } from './from-registry.ts';
 
@@ -28,9 +28,10 @@ export async function buildDebianImage(
   try {
     return await fromDockerfile(context, image);
   } catch (first) {
-    if (context.mayInstall === false && !hasProgram('mmdebstrap'))
+    const missing = missingPackages();
+    if (context.mayInstall === false && missing.length > 0)
       throw new DrillError(
-        `Cannot build ${image.tag} from ${image.base}: ${engineErrorText(first)}. Fix that, or install mmdebstrap, which needs no registry.`,
+        `Cannot build ${image.tag} from ${image.base}: ${engineErrorText(first)}. Fix that, or build without a registry by installing ${missing.join(' and ')}.`,
         undefined,
         first,
       );

@@ -52,7 +52,8 @@ export async function withDebianRootfs<T>(
 /** Apt trusts these keys only on Debian itself. */
 const keyring = '/usr/share/keyrings/debian-archive-keyring.gpg';
 
-const missingPackages = (): string[] => [
+/** What `withDebianRootfs` would install on this machine. */
+export const missingPackages = (): string[] => [
   ...(hasProgram('mmdebstrap') ? [] : ['mmdebstrap']),
   ...(existsSync(keyring) ? [] : ['debian-archive-keyring']),
 ];

@@ -113,6 +113,18 @@ test('bootstraps an image if no registry has the base image, and names both reas
   );
 });
 
+test('names the packages for a bootstrap where it may not install them', async () => {
+  const image = { base: `${repository}:nosuch`, packages: ['a'], labels: {}, tag: 'tools' };
+  vi.stubEnv('PATH', folder);
+  try {
+    await expect(
+      buildDebianImage({ engine, announce, mayInstall: false }, image, async () => 'id'),
+    ).rejects.toThrow('Fix that, or build without a registry by installing mmdebstrap');
+  } finally {
+    vi.unstubAllEnvs();
+  }
+});
+
 const noMmdebstrap = () => Promise.reject(new Error('not root'));
 
 test('keeps the pinned digest if the tag moves', async () => {
