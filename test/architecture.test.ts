@@ -93,6 +93,13 @@ describe('tests that need Docker are named `*.docker.test.ts`', () => {
 });
 
 describe('public index', () => {
+  test('is all that built-in drills import, except the one that draws random faults', () => {
+    const reachInside = globSync('src/scenarios/**/*.ts').filter((path) =>
+      imports(path).some((target) => target !== 'src/index.ts'),
+    );
+    expect(reachInside).toEqual(['src/scenarios/chaos.ts']);
+  });
+
   test('is the only index file', () => {
     expect(sources.filter((path) => basename(path).startsWith('index.'))).toEqual(['src/index.ts']);
   });

@@ -24,7 +24,13 @@ export async function enableAuth(
   const everyKey = { type: 'readwrite', key: prefix, end: `${prefix}~` } as const;
   const { application: password } = passwords;
   await addUser(root, { name: applicationUser, password, permissions: [everyKey] });
-  await rpc(root, Auth.method.authEnable, {}, deadlineMs);
+  await switchAuth(root, 'on');
   // Until now the client had no token, because none was needed.
   root.authorization?.forget();
+}
+
+/** Switches authentication on or off. Users and roles stay. */
+export async function switchAuth(root: EtcdClient, state: 'on' | 'off'): Promise<void> {
+  if (state === 'on') await rpc(root, Auth.method.authEnable, {}, deadlineMs);
+  else await rpc(root, Auth.method.authDisable, {}, deadlineMs);
 }

@@ -1,30 +1,30 @@
-import { withElection } from '../cluster/cluster.ts';
-import { changePassword } from '../etcd/add-user.ts';
-import { Auth } from '../etcd/proto/etcd_pb.js';
-import { rpc } from '../etcd/rpc.ts';
-import { newPassword } from '../lib/new-password.ts';
-import { grantPrefix } from '../steps/grant-prefix.ts';
-import { asRootByCertificate } from '../steps/root-by-certificate.ts';
-import { type LoggedIn, logIn, requireLogin, tryLogin } from '../steps/try-login.ts';
 import {
+  asRootByCertificate,
+  changePassword,
   choice,
   dataLoss,
+  grantPrefix,
+  type LoggedIn,
+  logIn,
   loginsAccepted,
   type Member,
   membersSurvive,
+  newPassword,
   rebuildMember,
   recover,
+  requireLogin,
+  requireMajorityWithoutOne,
   restoreBackup,
   saveBackup,
   scenario,
   sound,
   type Stage,
+  switchAuth,
   transferLeadership,
+  tryLogin,
+  withElection,
   writeGapWithin,
 } from '../index.ts';
-import { requireMajorityWithoutOne } from '../steps/require-majority-without-one.ts';
-
-const deadlineMs = 10_000;
 
 export default scenario(
   {
@@ -61,9 +61,9 @@ export default scenario(
     const [heir = leader, other = leader] = random.sample(followers, 2);
     const title = 'Disable authentication, and enable it under load';
     await step({ id: 'enable-auth', title, effect: 'authentication was enabled' }, async () => {
-      await rpc(leader.client, Auth.method.authDisable, {}, deadlineMs);
+      await switchAuth(leader.client, 'off');
       await load.run('1s');
-      await rpc(leader.client, Auth.method.authEnable, {}, deadlineMs);
+      await switchAuth(leader.client, 'on');
       await load.run('1s');
     });
     await step(`Grant an application its ${parameters.grant}`, () =>

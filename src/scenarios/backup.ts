@@ -1,19 +1,19 @@
 import {
+  awaitLag,
   backUp,
   backUpHealthy,
   backupsComplete,
   choice,
   duration,
-  awaitLag,
   flag,
-  transferLeadership,
   partition,
+  requireMajorityWithoutOne,
   scenario,
   sound,
+  type Stage,
+  transferLeadership,
   triggered,
 } from '../index.ts';
-import type { Stage } from '../run/stage.ts';
-import { requireMajorityWithoutOne } from '../steps/require-majority-without-one.ts';
 
 export default scenario(
   {

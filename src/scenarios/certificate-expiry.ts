@@ -1,22 +1,20 @@
-import { withElection } from '../cluster/cluster.ts';
 import { setTimeout as pause } from 'node:timers/promises';
 import {
-  clockAheadMs,
-  reconnect,
-  requireAuthority,
-  rotateCertificates,
-} from '../steps/rotate-certificates.ts';
-import { exitCode } from '../lib/errors.ts';
-import {
   choice,
+  clockAheadMs,
   DrillError,
   duration,
+  exitCode,
   firstWrite,
   fullHealth,
   fullServiceWithin,
+  reconnect,
+  requireAuthority,
+  rotateCertificates,
   scenario,
   sound,
   triggered,
+  withElection,
   writeGapWithin,
 } from '../index.ts';
 

@@ -5,9 +5,9 @@ import {
   recover,
   scenario,
   sound,
+  supports,
   tryCertificates,
 } from '../index.ts';
-import { supports } from '../etcd/releases/features.ts';
 
 export default scenario(
   {

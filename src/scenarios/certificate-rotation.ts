@@ -1,15 +1,16 @@
-import { requireAuthority, rotateCertificates } from '../steps/rotate-certificates.ts';
-import { leaderLast } from '../steps/upgrade-cluster.ts';
-import { upgradeMember } from '../steps/upgrade-member.ts';
 import {
   certificatesCurrent,
   choice,
   duration,
+  leaderLast,
   membersSurvive,
   recover,
+  requireAuthority,
+  rotateCertificates,
   scenario,
   sound,
   type Stage,
+  upgradeMember,
   writeGapWithin,
 } from '../index.ts';
 

@@ -1,23 +1,23 @@
-import type { Cluster } from '../cluster/cluster.ts';
-import type { Member } from '../cluster/member.ts';
-import { readCounter } from '../cluster/metrics.ts';
-import { exitCode } from '../lib/errors.ts';
-import { requireMajorityWithoutOne } from '../steps/require-majority-without-one.ts';
 import {
-  type Damage,
   bitFlip,
   choice,
+  type Cluster,
   corruptionFound,
+  type Damage,
   duration,
+  eventually,
+  exitCode,
   flipBit,
+  type Member,
+  reachRevision,
+  readCounter,
   rebuildMember,
   recover,
+  requireMajorityWithoutOne,
   ridesOut,
   scenario,
   truncate,
 } from '../index.ts';
-import { reachRevision } from '../steps/reach-revision.ts';
-import { eventually } from '../lib/wait.ts';
 
 const value = 'drill-corruption: this value must be read unchanged';
 

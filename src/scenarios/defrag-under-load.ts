@@ -1,17 +1,18 @@
-import { compactNow } from '../steps/compact-now.ts';
-import { defragmentInTurn } from '../steps/defragment-in-turn.ts';
-import { writeVersions } from '../steps/write-versions.ts';
-import { DrillError, exitCode } from '../lib/errors.ts';
 import {
   choice,
-  duration,
+  compactNow,
+  defragmentInTurn,
   defragmentsAlone,
+  DrillError,
+  duration,
+  exitCode,
   integer,
   recover,
   scenario,
   sound,
   spaceReclaimed,
   writeGapWithin,
+  writeVersions,
 } from '../index.ts';
 
 /** Fewer old revisions would not show: the load adds a little, and defragmentation alone frees up to a tenth. */

@@ -1,14 +1,14 @@
-import type { RecordedClient } from '../load/recorded-client.ts';
-import { exitCode } from '../lib/errors.ts';
-import type { KeyValue } from '../record/history/operation.ts';
-import { advisedBump } from '../steps/restore-backup.ts';
 import {
+  advisedBump,
   backUpThenWrite,
   choice,
   DrillError,
   duration,
+  exitCode,
   fullServiceWithin,
   integer,
+  type KeyValue,
+  type RecordedClient,
   restoreBackup,
   scenario,
   sound,

@@ -1,9 +1,5 @@
-import { requireMajorityWithoutOne } from '../steps/require-majority-without-one.ts';
-import { majorityWithout } from '../steps/majority-without.ts';
-import { advisedBump } from '../steps/restore-backup.ts';
-import type { Member } from '../cluster/member.ts';
 import {
-  type Stage,
+  advisedBump,
   backUpThenWrite,
   choice,
   dataLoss,
@@ -13,11 +9,15 @@ import {
   forceNewCluster,
   fullHealth,
   fullServiceWithin,
+  majorityWithout,
+  type Member,
   membersSurvive,
   rebuildMember,
+  requireMajorityWithoutOne,
   restoreBackup,
   scenario,
   sound,
+  type Stage,
   survivorKeepsMore,
 } from '../index.ts';
 

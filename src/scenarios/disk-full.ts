@@ -1,14 +1,14 @@
-import type { Member } from '../cluster/member.ts';
 import {
   choice,
   diskFull,
   duration,
   injectAll,
+  type Member,
   membersSurvive,
   nameList,
   recover,
-  ridesOut,
   resolveTargets,
+  ridesOut,
   scenario,
   triggered,
 } from '../index.ts';

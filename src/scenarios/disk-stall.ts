@@ -1,16 +1,16 @@
 import {
   choice,
+  diskBytesFor,
   diskStall,
   duration,
   elects,
+  hasMajorityWithoutOne,
   holdFaults,
   nameList,
-  ridesOut,
   resolveTargets,
+  ridesOut,
   scenario,
 } from '../index.ts';
-import { diskBytesFor } from '../steps/disk-size.ts';
-import { hasMajorityWithoutOne } from '../steps/require-majority-without-one.ts';
 
 export default scenario(
   {

@@ -1,19 +1,19 @@
 import lt from 'semver/functions/lt.js';
 import minorOf from 'semver/functions/minor.js';
-import { allowDowngrade } from '../steps/allow-downgrade.ts';
-import { runPreflight } from '../steps/run-preflight.ts';
-import { upgradeCluster } from '../steps/upgrade-cluster.ts';
-import { DrillError } from '../lib/errors.ts';
 import {
+  allowDowngrade,
   choice,
+  DrillError,
   duration,
   membersSurvive,
+  pathOf,
+  runPreflight,
   scenario,
   sound,
+  upgradeCluster,
   version,
   writeGapWithin,
 } from '../index.ts';
-import { pathOf } from '../etcd/upgrade/versions.ts';
 
 export default scenario(
   {

@@ -2,19 +2,17 @@ import {
   choice,
   duration,
   flapping,
+  formatDuration,
+  hasMajorityWithoutOne,
   holdFaults,
   integer,
-  ridesOut,
+  requireMajorityWithoutOne,
   resolveTargets,
+  ridesOut,
   scenario,
   stableLeader,
   triggered,
 } from '../index.ts';
-import { formatDuration } from '../lib/duration.ts';
-import {
-  hasMajorityWithoutOne,
-  requireMajorityWithoutOne,
-} from '../steps/require-majority-without-one.ts';
 
 /** With etcd's default timeouts. Whoever asks for a shorter cut wants to test one without a campaign. */
 const usuallyCampaignsMs = 2000;

@@ -1,22 +1,22 @@
-import type { Member } from '../cluster/member.ts';
-import { supports } from '../etcd/releases/features.ts';
 import {
-  DrillError,
   addLearner,
   choice,
+  DrillError,
   duration,
   elects,
   integer,
   keepsQuorum,
+  type Member,
   membersSurvive,
   quorum,
   recover,
   ridesOut,
   scenario,
+  type Stage,
   stop,
+  supports,
   writeGapWithin,
 } from '../index.ts';
-import type { Stage } from '../run/stage.ts';
 
 export default scenario(
   {

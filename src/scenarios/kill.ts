@@ -2,14 +2,14 @@ import {
   choice,
   duration,
   elects,
+  hasMajorityWithoutOne,
   holdFaults,
   integer,
   kill,
-  ridesOut,
   resolveTargets,
+  ridesOut,
   scenario,
 } from '../index.ts';
-import { hasMajorityWithoutOne } from '../steps/require-majority-without-one.ts';
 
 export default scenario(
   {

@@ -1,4 +1,3 @@
-import { requireWritten, writeVersions } from '../steps/write-versions.ts';
 import {
   bandwidth,
   catchUpBySnapshot,
@@ -8,10 +7,12 @@ import {
   integer,
   othersSpared,
   recover,
+  requireWritten,
   scenario,
   sound,
   triggered,
   writeGapWithin,
+  writeVersions,
 } from '../index.ts';
 
 export default scenario(

@@ -1,19 +1,19 @@
-import { requireMajorityWithoutOne } from '../steps/require-majority-without-one.ts';
-import { withElection } from '../cluster/cluster.ts';
-import type { Member } from '../cluster/member.ts';
 import {
   choice,
   duration,
+  exitCode,
   integer,
   kill,
-  transferLeadership,
+  type Member,
+  requireMajorityWithoutOne,
   scenario,
   sound,
+  type Stage,
+  transferLeadership,
   triggered,
+  withElection,
   writeGapWithin,
 } from '../index.ts';
-import type { Stage } from '../run/stage.ts';
-import { exitCode } from '../lib/errors.ts';
 
 export default scenario(
   {

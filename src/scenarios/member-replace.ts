@@ -1,4 +1,3 @@
-import type { Member } from '../cluster/member.ts';
 import {
   addLearner,
   choice,
@@ -7,17 +6,18 @@ import {
   exercised,
   fullServiceWithin,
   keepsQuorum,
+  type Member,
   membersSurvive,
   nameList,
+  type Phase,
   quorum,
   recoversWithin,
+  requireMajorityWithoutOne,
   scenario,
   sound,
+  type Stage,
   writeGapWithin,
 } from '../index.ts';
-import type { Phase } from '../lib/phase.ts';
-import type { Stage } from '../run/stage.ts';
-import { requireMajorityWithoutOne } from '../steps/require-majority-without-one.ts';
 
 export default scenario(
   {

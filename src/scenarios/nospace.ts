@@ -1,10 +1,19 @@
-import { compactNow } from '../steps/compact-now.ts';
-import { defragmentInTurn } from '../steps/defragment-in-turn.ts';
-import { writeVersions } from '../steps/write-versions.ts';
-import { DrillError, exitCode } from '../lib/errors.ts';
-import { patientMs } from '../etcd/admin.ts';
-import { type Stage, choice, duration, integer, noSpace, scenario, sound } from '../index.ts';
-import { eventually } from '../lib/wait.ts';
+import {
+  choice,
+  compactNow,
+  defragmentInTurn,
+  DrillError,
+  duration,
+  eventually,
+  exitCode,
+  integer,
+  noSpace,
+  patientMs,
+  scenario,
+  sound,
+  type Stage,
+  writeVersions,
+} from '../index.ts';
 
 export default scenario(
   {

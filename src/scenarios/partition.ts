@@ -1,26 +1,26 @@
-import type { Cluster } from '../cluster/cluster.ts';
-import type { Member } from '../cluster/member.ts';
 import {
-  type CutShape,
-  DrillError,
-  type HealableFault,
   bridge,
   choice,
+  type Cluster,
+  type CutShape,
+  DrillError,
   duration,
   elects,
+  type HealableFault,
   holdFaults,
   isolatedRefuses,
   majoritiesRing,
+  type Member,
+  type ParameterValues,
   partition,
   partitionAlong,
   quorum,
+  type Random,
   ridesOut,
   scenario,
   serializableAnswers,
   twoSides,
 } from '../index.ts';
-import type { ParameterValues } from '../lib/parameters.ts';
-import type { Random } from '../lib/random.ts';
 
 const parameters = {
   mode: choice(

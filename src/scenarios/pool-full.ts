@@ -1,15 +1,17 @@
-import { withElection } from '../cluster/cluster.ts';
-import { keepMounted, unmountKept, disksOf } from '../cluster/member-disk.ts';
 import {
-  type Stage,
   choice,
+  disksOf,
   fullHealth,
+  keepMounted,
   membersSurvive,
   poolFull,
   recover,
   scenario,
   sound,
+  type Stage,
   triggered,
+  unmountKept,
+  withElection,
 } from '../index.ts';
 
 /** Every member writes at most 1 MB until then. */

@@ -1,11 +1,12 @@
-import { propertyNames } from '../checker/result.ts';
 import {
   choice,
   cutPower,
+  diskBytesFor,
   duration,
   integer,
   membersSurvive,
   powerLoss,
+  propertyNames,
   recover,
   resolveTargets,
   ridesOut,
@@ -13,7 +14,6 @@ import {
   survivesPowerCuts,
   syncDisks,
 } from '../index.ts';
-import { diskBytesFor } from '../steps/disk-size.ts';
 
 export default scenario(
   {

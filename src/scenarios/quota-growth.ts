@@ -1,6 +1,14 @@
-import { writeVersions } from '../steps/write-versions.ts';
-import { DrillError, exitCode } from '../lib/errors.ts';
-import { choice, duration, integer, scenario, sound, sizeWithin } from '../index.ts';
+import {
+  choice,
+  DrillError,
+  duration,
+  exitCode,
+  integer,
+  scenario,
+  sizeWithin,
+  sound,
+  writeVersions,
+} from '../index.ts';
 
 const mebibyte = 1024 ** 2;
 /** etcd counts revisions only every 5 minutes. */

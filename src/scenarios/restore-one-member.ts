@@ -1,4 +1,3 @@
-import { requireMajorityWithoutOne } from '../steps/require-majority-without-one.ts';
 import {
   backUpThenWrite,
   choice,
@@ -8,6 +7,7 @@ import {
   fullServiceWithin,
   keepsQuorum,
   rebuildMember,
+  requireMajorityWithoutOne,
   restoreAlone,
   scenario,
   sound,

@@ -1,11 +1,11 @@
-import { restartMember } from '../steps/restart-member.ts';
-import { leaderLast } from '../steps/upgrade-cluster.ts';
 import {
   choice,
   duration,
   fullHealth,
+  leaderLast,
   membersSurvive,
   recover,
+  restartMember,
   scenario,
   sound,
   stop,

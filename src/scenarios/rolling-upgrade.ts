@@ -1,23 +1,24 @@
 import lt from 'semver/functions/lt.js';
 import minorOf from 'semver/functions/minor.js';
-import { runPreflight } from '../steps/run-preflight.ts';
-import { republishMembers } from '../steps/republish-members.ts';
-import { leaderLast, upgradeCluster } from '../steps/upgrade-cluster.ts';
-import { DrillError } from '../lib/errors.ts';
-import { patientMs } from '../etcd/admin.ts';
 import {
   choice,
+  DrillError,
   duration,
+  hasFlaw,
+  leaderLast,
   membersSurvive,
+  pathOf,
+  patientMs,
   rebuildMember,
+  republishMembers,
+  runPreflight,
   scenario,
   sound,
   type Stage,
+  upgradeCluster,
   version,
   writeGapWithin,
 } from '../index.ts';
-import { hasFlaw } from '../etcd/releases/releases.ts';
-import { pathOf } from '../etcd/upgrade/versions.ts';
 
 export default scenario(
   {

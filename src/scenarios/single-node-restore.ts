@@ -1,10 +1,10 @@
-import { requireMajorityWithoutOne } from '../steps/require-majority-without-one.ts';
 import {
   choice,
   dataLoss,
   fullServiceWithin,
   keepsQuorum,
   rebuildMember,
+  requireMajorityWithoutOne,
   ridesOut,
   scenario,
 } from '../index.ts';

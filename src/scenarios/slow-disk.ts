@@ -1,16 +1,16 @@
 import {
   choice,
+  diskBytesFor,
   diskThrottle,
   duration,
   fsyncWithin,
   holdFaults,
   integer,
   nameList,
-  ridesOut,
   resolveTargets,
+  ridesOut,
   scenario,
 } from '../index.ts';
-import { diskBytesFor } from '../steps/disk-size.ts';
 
 export default scenario(
   {

@@ -1,5 +1,3 @@
-import { restoreTool, usualBump } from '../etcd/restore-tool.ts';
-import { ownKeys } from '../record/history/whole-range.ts';
 import {
   backUpThenWrite,
   choice,
@@ -10,12 +8,15 @@ import {
   integer,
   membersSurvive,
   oldWatches,
+  ownKeys,
   quorum,
   restoreBackup,
+  restoreTool,
+  resumeOldWatch,
   saveBackup,
   scenario,
   sound,
-  resumeOldWatch,
+  usualBump,
   writeKeys,
 } from '../index.ts';
 

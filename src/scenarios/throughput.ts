@@ -2,17 +2,18 @@ import {
   capacity,
   DrillError,
   duration,
+  findCapacity,
   flag,
   integer,
+  keyNames,
+  loadSpec,
+  requireRoom,
   scenario,
   sound,
+  type Stage,
   throughput,
+  writeEach,
 } from '../index.ts';
-import { keyNames } from '../load/requests.ts';
-import { loadSpec } from '../load/spec.ts';
-import type { Stage } from '../run/stage.ts';
-import { findCapacity, requireRoom } from '../steps/find-capacity.ts';
-import { writeEach } from '../steps/write-keys.ts';
 
 const during = 'full-speed';
 const usualClients = 50;

@@ -1,5 +1,6 @@
 import {
   choice,
+  diskBytesFor,
   diskNoisy,
   diskThrottle,
   duration,
@@ -9,7 +10,6 @@ import {
   ridesOut,
   scenario,
 } from '../index.ts';
-import { diskBytesFor } from '../steps/disk-size.ts';
 
 export default scenario(
   {

@@ -2,14 +2,14 @@ import {
   choice,
   converges,
   diskStall,
-  duration,
   durable,
+  duration,
   integer,
   pause,
+  requireMajorityWithoutOne,
   scenario,
   triggered,
 } from '../../index.ts';
-import { requireMajorityWithoutOne } from '../../steps/require-majority-without-one.ts';
 
 const leaseCount = 40;
 const diskBytes = 400 * 1024 * 1024;

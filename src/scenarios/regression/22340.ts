@@ -1,4 +1,3 @@
-import { snapshotsReceived } from '../../steps/catch-up-by-snapshot.ts';
 import {
   converges,
   cutPower,
@@ -6,6 +5,7 @@ import {
   integer,
   membersSurvive,
   scenario,
+  snapshotsReceived,
   survivesPowerCuts,
   triggered,
 } from '../../index.ts';
