@@ -17,6 +17,7 @@ import type { RunJson } from '../../src/report/formats/run-json.ts';
 import { isControl, readResult } from '../../src/report/matrix/results.ts';
 import { readRun } from '../../src/record/journal/read.ts';
 import { eventsOf, type RecordedRun } from '../../src/record/journal/recorded-run.ts';
+import { action } from '../../src/record/sequence.ts';
 import type { Verdict } from '../../src/record/verdict.ts';
 import { loadConfig } from '../../src/run/config.ts';
 import { drillHere } from '../fixtures/drill.ts';
@@ -126,6 +127,13 @@ describe.each(versions)('%s', { timeout: 180_000 }, (version) => {
       const merged = join(unpacked, 'merged');
       await drillHere(['merge', dirname(path), '--output', merged, '--reporter', 'json']);
       expect(matrixOf(join(merged, 'matrix.json'))).toMatchObject(matrixOf(path));
+    }
+  });
+
+  test('its sequences are read whole', () => {
+    for (const path of saved('**/sequence.json')) {
+      const stored: unknown = JSON.parse(readFileSync(path, 'utf8'));
+      expect(action.array().parse(stored)).toEqual(stored);
     }
   });
 
