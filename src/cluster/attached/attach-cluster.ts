@@ -75,10 +75,7 @@ export async function attachCluster(attachment: Attachment): Promise<Cluster> {
   const warn = (message: string): void => write({ type: 'warning', t: nowMs(), message });
   const voting = members.filter(({ name }) => voters.includes(name));
   await lockCluster(voting, identity.run, undo, warn);
-  const changes = await rememberState(members);
-  undo.defer('compare the members with before', async () => {
-    for (const message of await changes()) warn(message);
-  });
+  undo.defer('leave the members as they were', await rememberState(members, warn));
   await beginDisposable(undo, 'record stalls', () => watchStalls({ nowMs, write }));
   const onTwin = ({ name, clientAddress }: Member, other: string): void =>
     attachment.fail(
