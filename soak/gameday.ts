@@ -39,8 +39,8 @@ await until('the cluster to be found', 60_000, async () => {
 
 /** A Prometheus server whose only alert fires when it is told to. */
 let isFiring = false;
-const prometheus = createServer((_, response) => {
-  const result = isFiring ? [{ value: [0, '1'] }] : [];
+const prometheus = createServer(({ url: path = '' }, response) => {
+  const result = isFiring || path.endsWith('time()') ? [{ value: [0, '1'] }] : [];
   response.end(JSON.stringify({ data: { result } }));
 });
 await new Promise<void>((resolve) => prometheus.listen(0, '127.0.0.1', resolve));

@@ -20,26 +20,14 @@ import { neverStarted } from '../etcd/find-members.ts';
 import { faultNamed } from '../faults/registry.ts';
 import { formatDuration } from '../lib/duration.ts';
 import { messageOf } from '../lib/errors.ts';
-import { whyBlind, whyTooSlow } from './cannot-fire.ts';
-import { type Reading, read, silentWithoutRule } from './conditions.ts';
-import { dataAgeMs, nothingScraped } from './data-age.ts';
-import { silence } from './expect-alert.ts';
-import { faultyMs } from './estimates.ts';
+import { checkConditions, checkSettling } from './check-conditions.ts';
 import { startHeartbeat } from './heartbeat.ts';
 import { identityOf, requireNewest } from './choose-backup.ts';
-import { type Condition, conditionTitle, type Plan, type Stage, stageTitle } from './plan.ts';
-import type { Fields } from './read-plan.ts';
+import { type Plan, type Stage, stageTitle } from './plan.ts';
+import type { Precondition } from './precondition.ts';
 import { requireEtcd } from './require-etcd.ts';
-import { problemWith, settleDrill } from './settle-stage.ts';
+import { problemWith, resolveDrill } from './resolve-drill.ts';
 import { isOwnDrill, problemOfStrike, type Voters } from './try-strike.ts';
-
-/** One thing that has to be right before the day; `problem` says what is wrong and what to do. */
-export interface Precondition {
-  readonly what: string;
-  /** Where it is in the plan. */
-  readonly at?: Fields;
-  readonly problem?: string | undefined;
-}
 
 type Access = Pick<ClusterState, 'hasAuth' | 'lacksRoot'>;
 
@@ -50,36 +38,36 @@ export async function checkPlan(
   login: Login,
   electionMs: number,
 ): Promise<Precondition[]> {
+  const { state } = await readCluster(members.map(({ target }) => target));
+  const stages = await checkStagesOn(plan, members, state, electionMs);
+  const health = plan.stages.some(({ drill, fault }) => drill ?? fault)
+    ? [await checkHealth(members)]
+    : [];
+  await using heartbeat = await startHeartbeat(members.map(({ target }) => target));
+  const room = {
+    what: 'Room for the writes of drill',
+    problem: heartbeat.refusal() ?? (await whyNotWrite(members, login)),
+  };
+  const conditions = await checkConditions(plan, heartbeat);
+  return [...health, room, ...stages, ...conditions, ...(await checkSettling(plan))];
+}
+
+/** Whether each stage can run on these members. Exported for its test. */
+export function checkStagesOn(
+  plan: Plan,
+  members: readonly SurveyedMember[],
+  access: Access,
+  electionMs: number,
+): Promise<Precondition[]> {
   const absent = (members[0]?.listed ?? []).filter((each) => neverStarted(each) && !each.isLearner);
   const voters: Voters = {
     members: members.map(({ name, info, lacks }) => ({ name, isLearner: info.isLearner, lacks })),
     absent: absent.length,
     electionMs,
   };
-  const { state } = await readCluster(members.map(({ target }) => target));
-  const stages = await checkStages(plan, voters, members, state, (stage) =>
-    possibleProblem(stage, members, state.lacksRoot === true),
+  return checkStages(plan, voters, members, access, (stage) =>
+    possibleProblem(stage, members, access.lacksRoot === true),
   );
-  const health = plan.stages.some(({ drill, fault }) => drill ?? fault)
-    ? [await checkHealth(members)]
-    : [];
-  await using heartbeat = await startHeartbeat(members.map(({ target }) => target));
-  const now = () => heartbeat.pausesSince(performance.now());
-  const room = {
-    what: 'Room for the writes of drill',
-    problem: heartbeat.refusal() ?? (await whyNotWrite(members, login)),
-  };
-  const conditions = await checkConditions(plan, (condition) => readScraped(condition, now));
-  return [...health, room, ...stages, ...conditions];
-}
-
-/** Without scrapes, alerts are silent, and the day would wait for a sample in vain. */
-async function readScraped(...[condition, pauses]: Parameters<typeof read>): Promise<Reading> {
-  const reading = await read(condition, pauses);
-  if (reading.state !== 'holds') return reading;
-  const isBlind = (await dataAgeMs(condition)) === Infinity;
-  const value = isBlind ? nothingScraped : await whyBlind(condition).catch(messageOf);
-  return value === undefined ? reading : { state: 'no data', value };
 }
 
 /** Asks the guards that precede every fault. */
@@ -107,15 +95,10 @@ export async function checkOwnCluster(plan: Plan, size: number): Promise<Precond
     isLearner: false,
     lacks: {},
   }));
-  const { hypothesis, stopConditions, stages } = plan;
-  const asked = (conditions: Plan['hypothesis']): Plan['hypothesis'] =>
-    conditions.filter(({ check }) => check === undefined);
   return [
     ...(await checkStages(plan, { members, absent: 0 }, [], {}, async () => undefined)),
-    ...(await checkConditions(
-      { hypothesis: asked(hypothesis), stopConditions: asked(stopConditions), stages },
-      (condition) => read(condition, () => []),
-    )),
+    ...(await checkConditions(plan)),
+    ...(await checkSettling(plan)),
   ];
 }
 
@@ -143,7 +126,7 @@ async function checkedLater(stage: Stage): Promise<string> {
   const { drill, fault, exercise } = stage;
   if (exercise !== undefined) return ' (its images are built when it runs: try it once before)';
   if (isOwnDrill(stage)) return ' (its targets and the quorum are checked when it runs)';
-  const { external = [], isControl } = drill === undefined ? {} : await settleDrill(stage);
+  const { external = [], isControl } = drill === undefined ? {} : await resolveDrill(stage);
   const names = fault === undefined ? external.map(({ kind }) => kind.name) : [fault];
   const notes = [
     isControl && 'with the settings of its control, it is expected to fail',
@@ -151,35 +134,6 @@ async function checkedLater(stage: Stage): Promise<string> {
       'what it needs of the kernel is checked when it runs',
   ].filter(Boolean);
   return notes.length > 0 ? ` (${notes.join('; ')})` : '';
-}
-
-function checkConditions(
-  { hypothesis, stopConditions, stages }: Pick<Plan, 'hypothesis' | 'stopConditions' | 'stages'>,
-  ask: (condition: Condition) => Promise<Reading>,
-): Promise<Precondition[]> {
-  const check = async (condition: Condition, stage?: Stage) => {
-    const expected = stage?.expectAlert;
-    const { state, value } = await ask(condition);
-    const unmet = `It is not met (${value}), so ${expected ? 'its stage would be inconclusive' : 'the game day would not start'}.`;
-    const early = async () =>
-      expected &&
-      (value === 'pending'
-        ? unmet
-        : await whyTooSlow(expected, await faultyMs(stage)).catch(messageOf));
-    return {
-      what: `Now: ${conditionTitle(condition)}${value === silentWithoutRule ? ' (its rule cannot be read, so its name is not checked)' : ''}${value === 'pending' && !expected ? ' (it is pending: the day waits for that to end)' : ''}`,
-      problem:
-        state === 'holds'
-          ? await early()
-          : state === 'broken'
-            ? unmet
-            : `There is no data: ${value}. Correct the address, the query or the name, or start what writes the series.`,
-    };
-  };
-  return Promise.all([
-    ...[...hypothesis, ...stopConditions].map((condition) => check(condition)),
-    ...stages.flatMap((each) => (each.expectAlert ? check(silence(each.expectAlert), each) : [])),
-  ]);
 }
 
 /** Why a backup cannot be saved. Its folder is created on the day. */
@@ -243,7 +197,7 @@ async function possibleProblem(
   if (fault !== undefined) return problemWith(() => requirePossible(faultNamed(fault), members));
   if (stage.backup !== undefined) return lacksRoot ? needsRoot : undefined;
   if (drill === undefined) return undefined;
-  const { external } = await settleDrill(stage);
+  const { external } = await resolveDrill(stage);
   // `converges` judges every drill.
   const compares = members.filter(({ info }) => !info.isLearner).length > 1;
   return (

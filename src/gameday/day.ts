@@ -31,6 +31,8 @@ export const daySchema = z.object({
   stages: z.array(
     z.object({
       title: z.string(),
+      /** Older days lack it: see `kindOf`. */
+      kind: z.enum(['breaking', 'exercise', 'pause', 'harmless']).optional(),
       expected: z.string().optional(),
       state: z.enum([
         'planned',
@@ -45,19 +47,13 @@ export const daySchema = z.object({
       startedMs: ms.optional(),
       /** Of its first fault. Older days lack it, and so do stages without a fault. */
       injectedMs: ms.optional(),
-      /** When a drill without faults began to act. */
-      actedMs: ms.optional(),
-      /** How long that fault took to inject and verify. Its effect began within this time. */
-      onsetMs: ms.optional(),
       /** When the next fault began, after the first one was over. */
       againMs: ms.optional(),
-      /** When it did something else that may raise an alert. */
-      causesMs: z.array(ms).optional(),
-      /** The longest time for which some fault was active without a break, if that is known. */
-      faultMs: ms.optional(),
       endedMs: ms.optional(),
       /** What happened, in one sentence. */
       result: z.string().optional(),
+      /** The codes of what the day itself saw during it. */
+      findings: z.array(z.string()).optional(),
       /** The report of the drill, relative to this file. */
       report: z.string().optional(),
     }),
@@ -87,22 +83,29 @@ export const daySchema = z.object({
 });
 export type Day = z.infer<typeof daySchema>;
 
+type Stage = Day['stages'][number];
+
+/** Days that were saved without kinds have them only in their titles. */
+export function kindOf({ kind, title }: Stage): NonNullable<Stage['kind']> {
+  if (kind !== undefined) return kind;
+  if (/^(?:Drill(?! steady-state)|Fault)/.test(title)) return 'breaking';
+  if (title.startsWith('Exercise')) return 'exercise';
+  return title.startsWith('Pause') ? 'pause' : 'harmless';
+}
+
 /** How long people took after the first fault of the day, by the kind of their first note before the next fault. */
 export function reactions({ stages, notes, hypothesis, cluster }: Day): Record<string, number> {
   const struck = stages.find(({ injectedMs }) => injectedMs !== undefined);
   // Days of 0.2 know only when their stages began.
-  const begun = stages.find(
-    ({ title }) => !cluster && /^(?:Drill(?! steady-state)|Fault)/.test(title),
-  );
+  const begun = stages.find((stage) => !cluster && kindOf(stage) === 'breaking');
   const sinceMs = struck?.injectedMs ?? begun?.startedMs;
   if (sinceMs === undefined) return {};
   // A rolling restart or a transfer injects nothing, but disturbs the cluster, too.
   const nextMs = Math.min(
-    ...stages.flatMap(({ title, startedMs = -Infinity, injectedMs = startedMs }) =>
-      injectedMs > sinceMs && /^(?:Drill(?! steady-state)|Fault|Exercise)/.test(title)
-        ? injectedMs
-        : [],
-    ),
+    ...stages
+      .filter((stage) => ['breaking', 'exercise'].includes(kindOf(stage)))
+      .map(({ startedMs = -Infinity, injectedMs = startedMs }) => injectedMs)
+      .filter((beganMs) => beganMs > sinceMs),
   );
   const first = (kind: NoteKind): number | undefined =>
     notes.find((note) => note.kind === kind && note.t >= sinceMs && note.t < nextMs)?.t;
@@ -147,7 +150,7 @@ export function followUps({
     length === 1 ? 'once' : `${length} times`;
   const isOver = state !== 'running' && state !== 'not-started';
   /** People note what they saw from the fault until the next stage with an expectation begins. */
-  const isUnseen = (stage: Day['stages'][number], index: number): boolean => {
+  const isUnseen = (stage: Stage, index: number): boolean => {
     const next = stages.slice(index + 1).find(({ expected }) => expected !== undefined);
     const [fromMs = 0, toMs = Infinity] = [stage.injectedMs ?? stage.startedMs, next?.startedMs];
     return notes.every(({ t }) => t < fromMs || t > toMs);

@@ -3,11 +3,50 @@ import { type Fault, faultsOf } from '../facts/faults.ts';
 import { partsOutside } from '../facts/write-gaps.ts';
 import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
 import { finalStep, steadyStep } from '../run/timeline.ts';
+import type { StageEnd } from './judge-stage.ts';
 
 export type Disturbance = Pick<
   Fault,
   'injectingMs' | 'injectedMs' | 'endMs' | 'isLasting' | 'isMomentary' | 'flapsForMs'
 >;
+
+type Times = Omit<StageEnd, 'state'>;
+
+/** When a stage disturbed the cluster. `dayMs` has the time of the day for each time of its run. */
+export function timesOf(run: RecordedRun, dayMs: ReadonlyMap<number, number>): Times {
+  const [faults, disturbances] = [faultsOf(run), disturbancesOf(run)];
+  const [first] = disturbances;
+  const firstMs = first && dayMs.get(first.injectingMs);
+  if (first === undefined || firstMs === undefined) return {};
+  const causesMs = laterCauses(run).flatMap((t) => dayMs.get(t) ?? []);
+  const common = { causesMs, faultMs: longestFaultMs(disturbances) };
+  // Without a fault, any of the stops may be the one that lasted.
+  if (faults.length === 0)
+    return { ...common, actedMs: firstMs, onsetMs: Math.max(...disturbances.map(onsetOf)) };
+  const next = faults.find(({ injectingMs }) => injectingMs > (faults[0]?.endsMs ?? Infinity));
+  return {
+    ...common,
+    injectedMs: firstMs,
+    onsetMs: onsetOf(first),
+    ...(next && { againMs: firstMs + next.injectingMs - first.injectingMs }),
+  };
+}
+
+const onsetOf = ({ injectingMs, injectedMs }: Disturbance): number => injectedMs - injectingMs;
+
+/** The longest time for which some fault was active without a break. Infinite if the effect has no known end. */
+export function longestFaultMs(all: readonly Disturbance[]): number {
+  // A reset is over at once, and does not make up for a fault that was too short.
+  const faults = all.filter(({ isMomentary }) => !isMomentary);
+  if (faults.length === 0 || faults.some(({ isLasting }) => !isLasting)) return Infinity;
+  let [fromMs, toMs, longestMs] = [0, -Infinity, 0];
+  for (const { injectingMs, endMs, flapsForMs = Infinity } of faults) {
+    if (injectingMs > toMs) fromMs = injectingMs;
+    toMs = Math.max(toMs, Math.min(endMs, injectingMs + flapsForMs));
+    longestMs = Math.max(longestMs, toMs - fromMs);
+  }
+  return longestMs;
+}
 
 /** Steps that cause nothing. */
 const waits = ['Recover', finalStep];

@@ -1,6 +1,6 @@
 import { durationMs } from '../lib/duration.ts';
 import type { Plan, Stage } from './plan.ts';
-import { breaksSomething, settleDrill, waitsOf } from './settle-stage.ts';
+import { breaksSomething, resolveDrill, waitsOf } from './resolve-drill.ts';
 import { isOwnDrill } from './try-strike.ts';
 
 /** Estimates of everything besides waiting, in ms. */
@@ -23,16 +23,17 @@ export async function durationOf({ cluster, stages }: Plan): Promise<number> {
       const forMs = heldMs(stage);
       if (forMs !== undefined) return forMs + (fault === undefined ? 0 : aroundMs.fault);
       if (drill === undefined) return backup === undefined ? aroundMs.rehearse : aroundMs.backup;
-      return aroundMs.drill + waitsOf(await settleDrill(stage), cluster);
+      return aroundMs.drill + waitsOf(await resolveDrill(stage), cluster);
     }),
   );
-  return lengths.reduce((sum, each) => sum + each, 0);
+  const settling = stages.map(({ settle = 0 }) => durationMs(settle));
+  return [...lengths, ...settling].reduce((sum, each) => sum + each, 0);
 }
 
 /** About how long something can be wrong in a stage; undefined if only its run tells. */
 export async function faultyMs(stage: Stage | undefined): Promise<number | undefined> {
   if (stage?.drill === undefined || isOwnDrill(stage)) return stage && heldMs(stage);
-  const drill = await settleDrill(stage);
+  const drill = await resolveDrill(stage);
   const { hold, times, rounds, cycles, mode } = drill.values ?? {};
   if (!hold || mode === 'rolling') return undefined;
   const repeats = Number(times ?? rounds ?? cycles ?? 1) - 1;

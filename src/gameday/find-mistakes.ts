@@ -9,17 +9,17 @@ import { advice } from '../lib/advice.ts';
 import { type Duration, durationMs, formatDuration } from '../lib/duration.ts';
 import { nearest, readParameters } from '../lib/parameters.ts';
 import { exerciseOf } from '../training/exercises.ts';
-import { whyBlind } from './cannot-fire.ts';
-import { satisfies } from './conditions.ts';
-import { comparison, type Condition, type Plan, type Stage } from './plan.ts';
+import { comparison, satisfies } from './comparison.ts';
+import { asksPrometheus, type Condition, type Plan, type Stage } from './plan.ts';
+import { wasBlind } from './prometheus/was-blind.ts';
 import type { Fields, PlanFile } from './read-plan.ts';
 import {
   type Mistake,
   problemWith,
-  settleDrill,
+  resolveDrill,
   uselessFields,
   uselessInCondition,
-} from './settle-stage.ts';
+} from './resolve-drill.ts';
 import { isOwnDrill } from './try-strike.ts';
 
 /** What is wrong with a plan, as far as it can be known without its cluster. */
@@ -143,9 +143,11 @@ export async function noticesOf({ plan, placeOf }: PlanFile): Promise<string[]> 
   const lists = typeof cluster === 'string' ? Object.entries({ hypothesis, stopConditions }) : [];
   const blind = lists.flatMap(([name, all]) =>
     all.map(async (condition, index): Promise<Mistake[]> => {
-      // The day itself reports a Prometheus that does not answer.
-      const why = await whyBlind(condition).catch(() => undefined);
-      return why === undefined ? [] : [{ at: [name, index], problem: `${why}.` }];
+      if (!asksPrometheus(condition)) return [];
+      const blindness = await wasBlind(condition, { fromMs: 0, toMs: 0 });
+      // The day itself reports everything else, and does not start.
+      if (blindness?.code !== 'no-series') return [];
+      return [{ at: [name, index], problem: `${blindness.text}.` }];
     }),
   );
   const mistakes = await Promise.all([findMistakes(plan), ...blind]);
@@ -162,6 +164,7 @@ async function mistakesIn(stage: Stage): Promise<Mistake[]> {
     ...literalFolder('backup', stage.backup),
     ...durationAsText(stage),
     ...tooShort('for', stage.for, leastStageMs),
+    ...(durationMs(stage.settle ?? 0) === 0 ? [] : tooShort('settle', stage.settle, leastStageMs)),
     ...within(['expectAlert'], tooShort('within', stage.expectAlert?.within, leastStageMs)),
   ];
   const check = (at: Fields, act: () => unknown): void => {
@@ -180,8 +183,13 @@ async function mistakesIn(stage: Stage): Promise<Mistake[]> {
           readParameters(fault, faultNamed(fault).parameters, [`${name}=${value}`]),
         );
   }
-  if (drill === undefined) return found;
-  const { values, external, mistakes, forEtcd = [] } = await settleDrill(stage);
+  return drill === undefined ? found : [...found, ...(await mistakesInDrill(drill, stage))];
+}
+
+async function mistakesInDrill(drill: string, stage: Stage): Promise<Mistake[]> {
+  const { set = {} } = stage;
+  const found: Mistake[] = [];
+  const { values, external, mistakes, forEtcd = [] } = await resolveDrill(stage);
   if (values !== undefined && external === undefined)
     found.push({
       at: ['drill'],

@@ -7,6 +7,7 @@ import { type EtcdClient, type EtcdTarget, openClient } from '../etcd/client.ts'
 import { DrillError } from '../lib/errors.ts';
 import { shownMs, trackGaps, type WriteGaps } from '../load/write-gaps.ts';
 import { needsLogin } from '../etcd/error.ts';
+import type { Span } from './reading.ts';
 
 /** Outside the keys that a drill records, whose names begin with a letter. */
 const key = 'drill/!heartbeat';
@@ -17,11 +18,6 @@ const slowestWriteMs = 7000;
 const leadsWithinMs = 3000;
 /** A healthy cluster answers at once; one that does not has no heartbeat. */
 const beginsWithinMs = 3000;
-
-interface Span {
-  readonly fromMs: number;
-  readonly toMs: number;
-}
 
 /** A time without an acknowledged write; infinite if there never was one. */
 export interface WritePause {

@@ -12,7 +12,7 @@ import {
   stackingTable,
   table,
 } from '../report/page/html.ts';
-import { byGap, checklist, type Day, followUps, noteKinds, reactions } from './day.ts';
+import { byGap, checklist, type Day, followUps, kindOf, noteKinds, reactions } from './day.ts';
 
 /** What the page shows beyond the day itself. */
 export interface Now {
@@ -99,6 +99,9 @@ function hero(day: Day, { nowMs, live }: Now): Safe {
   </header>`;
 }
 
+const isPaused = (day: Day): boolean =>
+  day.stages.some((stage) => stage.state === 'running' && kindOf(stage) === 'pause');
+
 const currentStage = (day: Day) => day.stages.find(({ state }) => state === 'running');
 
 function headlineOf(day: Day, live: Now['live']): string {
@@ -131,7 +134,7 @@ function actions(day: Day, isStopping: boolean): Safe {
     >
       ${isStopping ? 'Stopping …' : 'Stop'}
     </button>
-    ${!isStopping && currentStage(day)?.title.startsWith('Pause') ? resume : null}
+    ${!isStopping && isPaused(day) ? resume : null}
   </p>`;
 }
 

@@ -1,74 +1,28 @@
 import { accessSync, constants } from 'node:fs';
-import { basename, join, relative } from 'node:path';
+import { join, relative } from 'node:path';
 import { onlyOwnKeys } from '../backup/rehearse/only-own-keys.ts';
-import { type Identity, oldestBackupMs } from '../backup/take/newest-backup.ts';
-import { readClusterFile } from '../cluster/attached/cluster-file.ts';
-import { type IdentifiedMember, identifyMembers } from '../cluster/attached/identify-members.ts';
+import { identifyMembers } from '../cluster/attached/identify-members.ts';
 import { readHealth } from '../cluster/health.ts';
-import { readQuota } from '../cluster/metrics.ts';
 import { openClient } from '../etcd/client.ts';
 import { requireSameMembers } from '../etcd/same-members.ts';
 import { type Fault, faultsOf } from '../facts/faults.ts';
-import { durationMs, durationText, formatDuration } from '../lib/duration.ts';
 import { DrillError, exitCode, messageOf } from '../lib/errors.ts';
+import { duration } from '../lib/format.ts';
 import { retryWithin } from '../lib/wait.ts';
 import type { JournalEvent } from '../record/journal/events.ts';
 import { emptyHistory } from '../record/journal/read.ts';
 import { recordedRun } from '../record/journal/recorded-run.ts';
-import { duration, sentenceCase } from '../lib/format.ts';
-import { defaultReporterFlags } from '../report/formats/create.ts';
+import type { RunJson } from '../report/formats/run-json.ts';
 import { readResult } from '../report/matrix/results.ts';
 import { type CellEnd, runCell } from '../run/run-cell.ts';
-import { identityOf, requireNewest } from './choose-backup.ts';
-import { disturbancesOf, laterCauses } from './disturbances.ts';
-import { longestFaultMs } from './expect-alert.ts';
-import { recoversWithinMs, type StageEnd, stageState } from './judge-day.ts';
-import type { Plan, Stage } from './plan.ts';
-import { problemWith, settleDrill, waitsOf } from './settle-stage.ts';
-import { isOwnDrill } from './try-strike.ts';
+import { timesOf } from './disturbances.ts';
+import { recoversWithinMs, type StageEnd, stageState } from './judge-stage.ts';
+import { current, type Place } from './place.ts';
+import type { Stage } from './plan.ts';
+import { problemWith } from './resolve-drill.ts';
+import { wordsOf } from './stage-words.ts';
 
-export interface Place extends Identity {
-  /** The cluster file. */
-  readonly cluster: string;
-  /** Who drill logs in as. */
-  readonly user?: string | undefined;
-  /** drill started the cluster for this day. */
-  readonly isOwn: boolean;
-  /** The etcd that it started with, if the plan names one. */
-  readonly etcd?: string | undefined;
-  /** The quota of an external cluster, if known. `Infinity` if it is switched off. */
-  readonly quotaBytes?: number | undefined;
-  readonly backup: Plan['backup'];
-  /** The folder of the day. */
-  readonly folder: string;
-  /** Time of the day. */
-  readonly nowMs: () => number;
-  /** Tells people what is wrong beside the stage. */
-  readonly note: (notice: string) => void;
-  readonly print: (line: string) => void;
-}
-
-/** For everything in a drill besides waiting. */
-const aroundMs = 600_000;
-
-/** The facts about a cluster that may change during a day. */
-export async function factsOf(members: readonly IdentifiedMember[], isOwn: boolean) {
-  const target = members[0]?.target;
-  const quotaBytes = isOwn ? undefined : target && (await readQuota(target));
-  return { ...identityOf(members), user: target?.credentials?.user, quotaBytes };
-}
-
-/** People replace members and restore clusters during a day. While members are missing, the old facts are the best guess. */
-export async function current(place: Place): Promise<Place> {
-  const members = await readClusterFile(place.cluster, process.env)
-    .then((places) => identifyMembers(places.map(({ target }) => ({ target }))))
-    .catch(() => undefined);
-  if (members === undefined) return place;
-  const facts = await factsOf(members, place.isOwn);
-  return { ...place, ...facts, quotaBytes: facts.quotaBytes ?? place.quotaBytes };
-}
-
-/** Runs a stage in a process of its own. */
+/** Runs a stage in a process of its own. Its exit code, its events and its `run.json` say how it ended. */
 export async function performStage(
   stage: Stage,
   atStart: Place,
@@ -85,46 +39,26 @@ export async function performStage(
   /** The time of the day for each time of the run. */
   const dayMs = new Map<number, number>();
   const events: JournalEvent[] = [];
-  // A rehearsal would install Docker on this machine, which may be a member of an external cluster.
-  const env = place.isOwn ? process.env : { ...process.env, DRILL_NO_SETUP: '1' };
-  const end = await runCell(words, env, stop, (event, agoMs) => {
+  const end = await runCell(words, process.env, stop, (event, agoMs) => {
     if (!dayMs.has(event.t)) dayMs.set(event.t, place.nowMs() - agoMs);
     if (isInjection(event) && !events.some(isInjection)) place.print(faultBegins(stage));
     events.push(event);
   });
   const run = recordedRun(events, emptyHistory);
-  const [faults, disturbances] = [faultsOf(run), disturbancesOf(run)];
-  const [first] = disturbances;
-  const causesMs = laterCauses(run).flatMap((t) => dayMs.get(t) ?? []);
-  const firstMs = first && dayMs.get(first.injectingMs);
-  const faultMs = longestFaultMs(disturbances);
-  const laterMs = untilNextFaultMs(faults);
-  const onsets = disturbances.map((each) => each.injectedMs - each.injectingMs);
-  // Without a fault, any of the stops may be the one that lasted.
-  const onsetMs = first && faults.length === 0 ? Math.max(...onsets) : (onsets[0] ?? Infinity);
-  const injected = {
-    ...(firstMs !== undefined && {
-      [faults.length > 0 ? 'injectedMs' : 'actedMs']: firstMs,
-      ...(laterMs !== undefined && { againMs: firstMs + laterMs }),
-      ...(causesMs.length > 0 && { causesMs }),
-    }),
-    ...(onsetMs < Infinity && { onsetMs }),
-    ...(faultMs < Infinity && { faultMs }),
-  };
+  const times = timesOf(run, dayMs);
   if (stage.fault !== undefined && end.code === exitCode.held)
-    return { ...(await afterFault(faults, place.targets, stop)), ...injected };
-  if (stage.rehearse !== undefined && end.folder !== undefined)
-    await noteRehearsal(end.folder, place);
-  const report = end.folder && relative(place.folder, join(end.folder, 'report.html'));
+    return { ...(await afterFault(faultsOf(run), place.targets, stop)), ...times };
+  const json = await savedResult(end, place);
+  if (stage.rehearse !== undefined && json) noteRehearsal(json, stage, place);
   const isAboutBackup =
     stage.rehearse === undefined
       ? stage.backup !== undefined
       : end.code === exitCode.couldNotRun && (await isDamaged(words[1] ?? '', stop));
   return {
-    state: foundDifference(end) ? 'failed' : stageState(end.code, stop.aborted, isAboutBackup),
-    result: resultOf(end),
-    ...(report && { report }),
-    ...injected,
+    state: stageState(end.code, stop.aborted, isAboutBackup),
+    result: resultOf(end, json, events),
+    ...(end.folder && { report: relative(place.folder, join(end.folder, 'report.html')) }),
+    ...times,
   };
 }
 
@@ -134,22 +68,6 @@ const faultBegins = ({ expect }: Stage): string =>
   expect === undefined
     ? '  the fault begins now'
     : `  the fault begins now: note whether this happens: ${expect}`;
-
-/** From the first fault to the next one that began after its end. */
-function untilNextFaultMs([first, ...others]: readonly Fault[]): number | undefined {
-  if (first === undefined) return undefined;
-  const next = others.find(({ injectingMs }) => injectingMs > first.endsMs);
-  return next && next.injectingMs - first.injectingMs;
-}
-
-/** `rehearse` also passes with another version than that of the backup, and without data of applications. */
-async function noteRehearsal(folder: string, { note, isOwn }: Place): Promise<void> {
-  const result = await readResult(folder).catch(() => undefined);
-  if (!isOwn && result?.json.notices.includes(onlyOwnKeys)) note(onlyOwnKeys);
-  const notice = result?.json.notices.find((each) => each.startsWith('Using etcd '));
-  if (notice !== undefined)
-    note(`The rehearsal did not use the etcd of the backup: set \`etcd\` in its stage. ${notice}`);
-}
 
 /** A drill checks that every member recovers; a fault alone does not, and a majority meets the hypothesis. Exported for its test. */
 export async function afterFault(
@@ -179,12 +97,26 @@ export async function afterFault(
   return { state: stop.aborted ? 'stopped' : 'passed', result };
 }
 
-/**
- * `backup` succeeds if it could keep a file. Its warnings mean that the file does not restore or a member is damaged, except that of
- * unlisted members, which a removal explains. Exported for its test.
- */
-export const foundDifference = ({ code, output }: Pick<CellEnd, 'code' | 'output'>): boolean =>
-  code === exitCode.held && /^saved [\s\S]*^ +WARNING: (?!the database has)/m.test(output);
+/** An exercise has a folder, but tells its headline itself. */
+async function savedResult({ folder, headline }: CellEnd, { note }: Place) {
+  if (folder === undefined || headline !== undefined) return undefined;
+  try {
+    return (await readResult(folder))?.json;
+  } catch (error) {
+    note(messageOf(error));
+    return undefined;
+  }
+}
+
+/** `rehearse` also passes with another patch release than that of the backup, and without data of applications. */
+function noteRehearsal({ backup, notices, versions }: RunJson, stage: Stage, place: Place): void {
+  if (!place.isOwn && notices.includes(onlyOwnKeys)) place.note(onlyOwnKeys);
+  const own = backup?.manifest?.['etcdVersion'];
+  if (stage.etcd === undefined && typeof own === 'string' && own !== versions.etcd)
+    place.note(
+      `The rehearsal used etcd ${versions.etcd}, and the backup is of ${own}. Set \`etcd\` in its stage.`,
+    );
+}
 
 /** `rehearse` has one exit code for a damaged backup and for a rehearsal that cannot run, for example without Docker. */
 async function isDamaged(backup: string, stop: AbortSignal): Promise<boolean> {
@@ -193,76 +125,26 @@ async function isDamaged(backup: string, stop: AbortSignal): Promise<boolean> {
   return code === exitCode.violated || code === exitCode.couldNotRun;
 }
 
-/** The arguments of `drill`; throws if there is no backup to rehearse. Exported for its test. */
-export async function wordsOf(stage: Stage, place: Place): Promise<string[]> {
-  const { cluster, isOwn, folder } = place;
-  const { drill, fault, target = 'leader', backup, rehearse, exercise, set = {} } = stage;
-  const sets = (settings: readonly string[]): string[] =>
-    settings.flatMap((setting) => ['--set', setting]);
-  const guest = [
-    '--yes',
-    `--on=${cluster}`,
-    ...(place.backup === false ? ['--without-backup'] : ['--backup', place.backup]),
-  ];
-  const output = ['--output', join(folder, 'stages')];
-  if (drill !== undefined) {
-    const settled = await settleDrill(stage);
-    for (const setting of isOwnDrill(stage) ? (settled.forEtcd ?? []) : [])
-      place.note(`In ${drill}, \`${setting}\` does not change the settings of etcd.`);
-    const timeoutMs = Math.max(waitsOf(settled, cluster) + aroundMs, settled.timeoutMs ?? 0);
-    const timeout = ['--timeout', durationText(timeoutMs)];
-    const results = [...defaultReporterFlags(process.env), ...output];
-    return ['run', drill, ...guest, ...sets(settled.settings), ...timeout, ...results];
-  }
-  if (fault !== undefined) {
-    const settings = Object.entries(set).map(([name, value]) => `${name}=${value}`);
-    const extent = ['--target', target, '--for', lengthOf(stage, '30s')];
-    return ['fault', 'inject', fault, ...guest, ...sets(settings), ...extent];
-  }
-  if (exercise !== undefined)
-    return ['train', exercise, '--without-shell', '--for', lengthOf(stage, '30m'), ...output];
-  if (backup !== undefined) return ['backup', '--on', cluster, '--to', backup];
-  const found = await requireNewest(rehearse ?? '', place, isOwn);
-  const ageMs = Date.now() - Date.parse(found.manifest.takenAt);
-  if (ageMs > oldestBackupMs)
-    place.note(
-      `The newest backup, ${found.path}, is ${formatDuration(ageMs)} old. Check that backups are still taken.`,
-    );
-  // The restored cluster has the same users; the password is in DRILL_PASSWORD.
-  const { user, quotaBytes } = place;
-  const login = user === undefined ? [] : [`--user=${user}`];
-  // `rehearse` needs a quota, so a cluster without one gets enough room.
-  const room =
-    quotaBytes === Infinity ? 2 * Math.max(2 ** 30, found.manifest.sizeBytes) : quotaBytes;
-  const quota = room === undefined ? [] : [`--quota=${room}`];
-  // The version in a backup does not tell where a build came from.
-  const etcd =
-    stage.etcd ?? (found.manifest.clusterId === place.clusterId ? place.etcd : undefined);
-  const version = etcd === undefined ? [] : [`--etcd=${etcd}`];
-  return ['rehearse', found.path, ...login, ...quota, ...version, ...output];
-}
-
-const lengthOf = ({ for: length }: Stage, otherwise: string): string =>
-  durationText(durationMs(length ?? otherwise));
-
-/** The headline of the run, all that a backup says, or why the command failed. Exported for its test. */
-export function resultOf({ folder, output, code }: CellEnd): string {
-  const found =
-    /^(?:PASSED|FAILED|INCONCLUSIVE|INTERRUPTED|COULD NOT RUN|CLEANUP FAILED) +([\s\S]*?)\n\n/m.exec(
-      output,
-    );
-  if (found?.[1]) return found[1].replaceAll(/\s+/g, ' ').trim();
-  if (folder !== undefined) return `See ${basename(folder)}.`;
-  const lines = output.split('\n').flatMap((line) => line.trim() || []);
-  const saved = lines.findIndex((line) => line.startsWith('saved '));
-  if (saved >= 0) return `${sentenceCase(lines.slice(saved).join('; '))}.`;
+/** What happened, for people. No verdict depends on it. Exported for its test. */
+export function resultOf(
+  { code, headline, output }: CellEnd,
+  json: Pick<RunJson, 'headline'> | undefined,
+  events: readonly JournalEvent[],
+): string {
+  const left = events.find((event) => event.type === 'fault.heal-failed');
+  if (left)
+    return `Could not be reverted: ${left.reason}. Revert it by hand:\n${left.commands.join('\n')}`;
+  const told = json?.headline ?? headline;
+  if (told !== undefined) return told;
   if (code === exitCode.interrupted) return 'It ended early.';
-  // A fault has no report, and prints the evidence of its revert last.
-  const [ofFault] =
-    /^ {2}could not be reverted: [\s\S]*/m.exec(output) ??
-    /^ {2}(?:no effect|already reverted|not recovered): .*/m.exec(output) ??
-    [];
-  if (ofFault !== undefined) return sentenceCase(ofFault.trim());
-  const [, ...errors] = output.split(/^drill: /m);
-  return errors.at(-1)?.trim() ?? lines.at(-1) ?? 'It printed nothing.';
+  const unproved = events.find((event) => event.type === 'fault.unproved');
+  if (unproved) return `No effect: ${unproved.reason}.`;
+  if (events.some(({ type }) => type === 'fault.lease-expired'))
+    return 'Its lease or its time expired before drill reverted it.';
+  const lines = output.split('\n').flatMap((line) => line.trim() || []);
+  // A fault prints its evidence before it says what went wrong.
+  const shown = lines.slice(events.length > 0 ? -1 : -mostLines);
+  return shown.join('; ') || 'It printed nothing.';
 }
+
+const mostLines = 12;

@@ -3,6 +3,7 @@ import { Cron } from 'croner';
 import { z } from 'zod';
 import { durationMs, durationText } from '../lib/duration.ts';
 import { messageOf } from '../lib/errors.ts';
+import { comparison } from './comparison.ts';
 
 const text = z.string().min(1);
 
@@ -26,11 +27,6 @@ const oneOf =
       });
   };
 
-/** How Prometheus writes numbers: `0.01`, `1e-3`, `+Inf`. */
-const number = String.raw`[+-]?(?:(?:\d+\.?\d*|\.\d+)(?:e[+-]?\d+)?|Inf)`;
-/** A comparison such as `>= 1`, in two groups. */
-export const comparison = new RegExp(`^(>=|<=|>|<|==|!=) ?(${number})$`);
-
 const noComparison = 'expected a comparison such as ">= 1"';
 
 /** What must hold. */
@@ -51,6 +47,12 @@ export const condition = z
       context.addIssue({ code: 'custom', message: 'expected `is`, such as ">= 1"' });
   });
 export type Condition = z.infer<typeof condition>;
+export type PrometheusCondition = Condition & { readonly prometheus: string };
+
+export const asksPrometheus = (each: Condition): each is PrometheusCondition =>
+  each.check === undefined && each.prometheus !== undefined;
+
+export const defaultMaxGap = '2s';
 
 export const stage = z
   .strictObject({
@@ -79,6 +81,11 @@ export const stage = z
       .describe(
         'fault, pause and exercise: how long; default 30s, 10m and 30m. drill: its parameter `hold`',
       ),
+    settle: duration
+      .optional()
+      .describe(
+        'How long to wait for its effects afterwards; default: as long as the conditions need',
+      ),
     expect: text.optional().describe('What people expect to see'),
     expectAlert: z
       .strictObject({
@@ -95,6 +102,13 @@ export const stage = z
   })
   .superRefine(oneOf('drill', 'fault', 'backup', 'rehearse', 'exercise', 'pause'));
 export type Stage = z.infer<typeof stage>;
+export type ExpectedAlert = NonNullable<Stage['expectAlert']>;
+
+/** The condition that is broken as soon as the alert fires. */
+export const silence = ({ prometheus, name }: ExpectedAlert): PrometheusCondition => ({
+  prometheus,
+  alert: name,
+});
 
 /** A game day: what will be broken, what must hold, and when to stop. */
 export const planSchema = z.strictObject({
@@ -166,7 +180,13 @@ export function stageTitle({
   return `Pause: ${pause}`;
 }
 
-export function conditionTitle({ check, maxGap = '2s', query, is, alert }: Condition): string {
+export function conditionTitle({
+  check,
+  maxGap = defaultMaxGap,
+  query,
+  is,
+  alert,
+}: Condition): string {
   if (check !== undefined) return `writes pause for at most ${durationText(durationMs(maxGap))}`;
   return alert === undefined ? `${query} ${is}` : `no alert ${alert}`;
 }

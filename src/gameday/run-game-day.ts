@@ -8,23 +8,21 @@ import { DrillError, exitCode, messageOf } from '../lib/errors.ts';
 import { drillVersion } from '../lib/version.ts';
 import { sleep } from '../lib/wait.ts';
 import { sentenceCase } from '../lib/format.ts';
-import { whyBlind } from './cannot-fire.ts';
-import { read } from './conditions.ts';
-import { dataAgeMs } from './data-age.ts';
-import { comparesTimes, expressionsOf, lagMs, lingersMs, offsetsMs, rangeMs } from './look-back.ts';
 import type { Day } from './day.ts';
 import { type Heartbeat, startHeartbeat } from './heartbeat.ts';
 import { withLeftCluster } from './judge-day.ts';
 import { notify } from './notify.ts';
-import { scrapeGap } from './scrape-gap.ts';
-import type { Sightings } from './scrape-times.ts';
 import { openPage } from './open-page.ts';
-import { factsOf, performStage } from './perform-stage.ts';
-import { conditionTitle, type Plan, slugOf, stageTitle } from './plan.ts';
+import { performStage } from './perform-stage.ts';
+import { factsOf } from './place.ts';
+import { conditionTitle, type Plan, slugOf, type Stage, stageTitle } from './plan.ts';
 import { removePractice, startPractice } from './practice-cluster.ts';
+import { lagOf } from './prometheus/lag.ts';
+import { wasBlind } from './prometheus/was-blind.ts';
+import { readCondition } from './read-condition.ts';
 import { runStages } from './run-stages.ts';
 import type { Action } from './serve-day.ts';
-import { breaksSomething } from './settle-stage.ts';
+import { breaksSomething } from './resolve-drill.ts';
 import { planOf, saveDay, writeReport } from './write-report.ts';
 
 export interface GameDayOptions {
@@ -117,6 +115,7 @@ export async function runGameDay(
     });
   };
   try {
+    day.stages = await Promise.all(plan.stages.map(plannedStage));
     page = pages.use(await openPage({ ...shown, stop: stop.signal }));
     const { cluster } = plan;
     const isOwn = typeof cluster !== 'string';
@@ -140,33 +139,23 @@ export async function runGameDay(
       note,
       print,
     };
-    const sightings: Sightings = new Map();
     await runStages({
       plan,
       day,
       stop,
       clock: { nowMs, sleep },
-      async read(condition, fromMs) {
+      async read(condition, span) {
         // After a stall, what happened meanwhile is noticed first.
         await setImmediate();
         day.longestGapMs = refusal ? undefined : Math.round(writes.longestGapMs());
         day.gaps = refusal ? [] : [...writes.gaps()];
         const openMs = nowMs() - writes.lastWriteMs();
         day.isGapOpen = day.gaps.length > 0 && openMs + 1 >= (day.longestGapMs ?? 0);
-        return read(condition, () => writes.pausesSince(fromMs));
+        return readCondition(condition, span, writes);
       },
-      dataAgeMs: (condition) => dataAgeMs(condition, sightings),
-      rangeMs,
-      lagMs,
-      lingersMs,
-      offsetsMs,
-      comparesTimes,
-      expressionsOf,
-      scrapeGap,
-      // The day has reported a Prometheus that does not answer.
-      whyBlind: (condition) => whyBlind(condition).catch(() => undefined),
+      wasBlind,
+      lagOf,
       lastWriteMs: () => writes.lastWriteMs(),
-      isRisky: async (stage) => !isOwn && (await breaksSomething(stage)),
       perform: (stage) => performStage(stage, place, stop.signal),
       continued() {
         next = Promise.withResolvers();
@@ -223,11 +212,7 @@ const newDay = (plan: Plan, output: string, startedAt: string): Day => ({
     Object.entries(plan.roles).flatMap(([role, who]) => (who === undefined ? [] : [[role, who]])),
   ),
   notices: [],
-  stages: plan.stages.map((stage) => ({
-    title: stageTitle(stage),
-    state: 'planned',
-    ...(stage.expect !== undefined && { expected: stage.expect }),
-  })),
+  stages: [],
   hypothesis: plan.hypothesis.map((condition) => ({
     title: conditionTitle(condition),
     state: 'no data',
@@ -239,3 +224,16 @@ const newDay = (plan: Plan, output: string, startedAt: string): Day => ({
   longestGapMs: 0,
   gaps: [],
 });
+
+const plannedStage = async (stage: Stage): Promise<Day['stages'][number]> => ({
+  title: stageTitle(stage),
+  kind: await kindOfPlanned(stage),
+  state: 'planned',
+  ...(stage.expect !== undefined && { expected: stage.expect }),
+});
+
+async function kindOfPlanned(stage: Stage): Promise<Day['stages'][number]['kind']> {
+  if (stage.pause !== undefined) return 'pause';
+  if (stage.exercise !== undefined) return 'exercise';
+  return (await breaksSomething(stage)) ? 'breaking' : 'harmless';
+}

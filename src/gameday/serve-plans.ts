@@ -59,12 +59,8 @@ export async function servePlans(
       const { plan, nextMs } = file;
       if (nextMs > t) continue;
       const names = namesOfCluster(plan);
-      const reason =
-        t - nextMs > lateMs
-          ? 'this machine was asleep or busy'
-          : names.some((name) => busy.has(name))
-            ? whyBusy(plan)
-            : undefined;
+      const isBusy = names.some((name) => busy.has(name));
+      const reason = whySkipped(plan, t - nextMs, isBusy);
       if (reason !== undefined) {
         print(`Skipped ${plan.name} (${path}): ${reason}.`);
         continue;
@@ -99,10 +95,13 @@ const nextTimeMs = ({ schedule }: Plan, afterMs: number): number | undefined =>
     .nextRun(new Date(afterMs))
     ?.getTime();
 
-const whyBusy = ({ cluster }: Plan): string =>
-  typeof cluster === 'string'
+function whySkipped({ cluster }: Plan, overdueMs: number, isBusy: boolean): string | undefined {
+  if (overdueMs > lateMs) return 'this machine was asleep or busy';
+  if (!isBusy) return undefined;
+  return typeof cluster === 'string'
     ? 'another game day uses its cluster'
     : 'only one game day at a time starts a cluster on this machine. Give it another time';
+}
 
 /** The plans with a schedule, and when each is due next. */
 function plansIn(

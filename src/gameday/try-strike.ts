@@ -12,7 +12,7 @@ import { type ParameterTable, type ParameterValues, readParameters } from '../li
 import { type Random, seededRandom } from '../lib/random.ts';
 import { builtInNames } from '../run/load-scenarios.ts';
 import type { Stage } from './plan.ts';
-import { type SettledDrill, settleDrill } from './settle-stage.ts';
+import { type ResolvedDrill, resolveDrill } from './resolve-drill.ts';
 
 /** The members that run, and the number of voters that have never started. */
 export interface Voters {
@@ -37,7 +37,7 @@ export async function problemOfStrike(
   const { fault } = stage;
   const drill = builtInOf(stage);
   if ((drill ?? fault) === undefined) return undefined;
-  const strike = fault === undefined ? strikeOf(drill, await settleDrill(stage)) : byHand(stage);
+  const strike = fault === undefined ? strikeOf(drill, await resolveDrill(stage)) : byHand(stage);
   const voters = members.filter(({ isLearner }) => !isLearner).map(({ name }) => name);
   // The drill builds these shapes from voters.
   const isRingOrBridge =
@@ -96,32 +96,54 @@ const byHand = ({ fault = '', target = 'leader', set = {} }: Stage): Strike => (
 });
 
 /** What drills with these parameters have in common. */
-function strikeOf(drill: string | undefined, { external = [], values = {} }: SettledDrill): Strike {
-  const { mode, order, scope, direction, percent, burst, rtt, jitter, target = 'leader' } = values;
+function strikeOf(
+  drill: string | undefined,
+  { external = [], values = {} }: ResolvedDrill,
+): Strike {
+  const { mode, target = 'leader' } = values;
   const faults = external.map(({ kind }) => kind.name);
-  const isKnown = roles.some((role) => role === target);
-  // `packet-loss` and `latency` act on all links.
-  const shaping = [
-    ...(drill === 'packet-loss' ? [`percent=${percent}`, `burst=${burst}`] : []),
-    ...(drill === 'latency' ? [`delay=${Number(rtt) / 2}ms`, `jitter=${jitter}ms`] : []),
-  ];
-  const isAll = shaping.length > 0 || mode === 'all' || mode === 'ring' || order === 'at-once';
-  const isCut = faults.includes('partition');
   return {
     faults,
-    target: isAll ? 'all' : isKnown && mode !== 'bridge' ? String(target) : 'leader',
+    target: targetOf(drill, values),
     ...(mode === 'pair' && { towards: target === 'leader' ? 'follower' : 'leader' }),
     settings: [
-      ...shaping,
-      ...(drill === 'flapping' ? [`on=${values['on']}ms`, `off=${values['off']}ms`] : []),
-      ...(drill === 'disk-full' ? [`disk=${values['disk']}`] : []),
-      ...(isCut && (mode === 'ring' || mode === 'bridge') ? [`shape=${mode}`] : []),
-      ...(isCut && scope !== undefined ? [`scope=${scope}`] : []),
-      ...(scope === 'client' ? [`direction=${direction}`] : []),
+      ...ownSettings(drill, values),
+      ...(faults.includes('partition') ? cutSettings(values) : []),
+      ...(values['scope'] === 'client' ? [`direction=${values['direction']}`] : []),
     ],
     isEach: true,
   };
 }
+
+type Values = NonNullable<ResolvedDrill['values']>;
+
+function targetOf(drill: string | undefined, { mode, order, target }: Values): string {
+  const shapesAllLinks = drill === 'packet-loss' || drill === 'latency';
+  if (shapesAllLinks || mode === 'all' || mode === 'ring' || order === 'at-once') return 'all';
+  const role = roles.find((each) => each === target);
+  return role === undefined || mode === 'bridge' ? 'leader' : role;
+}
+
+function ownSettings(drill: string | undefined, values: Values): string[] {
+  const { percent, burst, rtt, jitter, on, off, disk } = values;
+  switch (drill) {
+    case 'packet-loss':
+      return [`percent=${percent}`, `burst=${burst}`];
+    case 'latency':
+      return [`delay=${Number(rtt) / 2}ms`, `jitter=${jitter}ms`];
+    case 'flapping':
+      return [`on=${on}ms`, `off=${off}ms`];
+    case 'disk-full':
+      return [`disk=${disk}`];
+    default:
+      return [];
+  }
+}
+
+const cutSettings = ({ mode, scope }: Values): string[] => [
+  ...(mode === 'ring' || mode === 'bridge' ? [`shape=${mode}`] : []),
+  ...(scope === undefined ? [] : [`scope=${scope}`]),
+];
 
 async function build(
   { faults, target, towards, settings, isEach }: Strike,

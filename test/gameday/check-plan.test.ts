@@ -1,24 +1,21 @@
-import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
-import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { afterAll, expect, test } from 'vitest';
 import type { KeptBackup } from '../../src/backup/take/rotate.ts';
 import { type Lacks, lacksOfHost } from '../../src/cluster/attached/limits.ts';
 import type { HostEtcd } from '../../src/cluster/attached/host-etcd.ts';
 import { identifyMembers } from '../../src/cluster/attached/identify-members.ts';
-import { noticesOf } from '../../src/gameday/find-mistakes.ts';
-import { whyBlind } from '../../src/gameday/cannot-fire.ts';
 import {
   checkOwnCluster,
   checkPlan,
+  checkStagesOn,
   expiryProblem,
   lockedOut,
 } from '../../src/gameday/check-plan.ts';
 import { backupNeededAtMs, durationOf } from '../../src/gameday/estimates.ts';
 import { planSchema, type Stage } from '../../src/gameday/plan.ts';
+import type { Precondition } from '../../src/gameday/precondition.ts';
 import { type FakeMember, startFakeMembers } from '../fixtures/fake-members.ts';
 import { manifest } from '../fixtures/rehearsal.ts';
 import { goldenSnapshot, temporaryFolder, written } from '../fixtures/snapshots.ts';
@@ -58,70 +55,78 @@ test('the folder of a backup must be writable, but need not exist', async () => 
   expect(belowFile?.problem).toContain('Cannot write to');
 });
 
-/** What `check` objects to, on members with these limits. */
-async function problemsOn(
-  fakes: readonly FakeMember[],
-  stages: Stage[],
-  lacks: Lacks = { access: 'no access' },
-): Promise<string[]> {
-  await using cluster = await startFakeMembers(fakes);
-  const found = await identifyMembers(cluster.at(1, 2, 3).map((target) => ({ target })));
-  const members = found.map((each) => ({ ...each, runsAs: '', lacks }));
-  const points = await checkPlan({ ...planOf(...stages), hypothesis: [] }, members, {}, 1000);
-  return points.flatMap(({ problem }) => problem ?? []);
+/** Without an acknowledged write, each check would wait for 3 s. */
+async function startMembers(fakes: readonly FakeMember[]) {
+  const cluster = await startFakeMembers(fakes.map((fake) => ({ ...fake, takesWrites: true })));
+  const targets = cluster.at(...fakes.map((_, index) => index + 1));
+  const found = await identifyMembers(targets.map((target) => ({ target })));
+  return { ...cluster, members: found.map((each) => ({ ...each, runsAs: '', lacks: {} })) };
 }
 
-const root = { fails: { Authenticate: 'authentication failed' } };
-const other = { fails: { ...root.fails, HashKV: 'permission denied' } };
-const denied = { fails: { Put: 'permission denied' } };
-const anonymous = { fails: { Put: 'user name is empty' } };
-const backup = join(tmpdir(), 'backups');
+async function pointsOn(fakes: readonly FakeMember[], stages: Stage[]) {
+  await using cluster = await startMembers(fakes);
+  return await checkPlan({ ...planOf(...stages), hypothesis: [] }, cluster.members, {}, 1000);
+}
 
-test.concurrent.for<[string, FakeMember, FakeMember, Stage[]]>([
-  ['', {}, {}, [{ drill: 'leader-transfer' }, { backup }, { rehearse: backup }]],
-  ['', {}, {}, [{ backup: join(backup, 'today') }, { rehearse: backup }]],
-  ['no complete backup', {}, {}, [{ backup: join(backup, 'a/b') }, { rehearse: backup }]],
-  ['', root, root, [{ drill: 'leader-transfer' }, { backup }]],
-  ['', {}, { leader: 0 }, [{ backup }]],
-  ['m3 is unhealthy (it has no leader)', {}, { leader: 0 }, [{ drill: 'steady-state' }]],
-  ['m3 is unhealthy', {}, { leader: 0 }, [{ backup }, { drill: 'steady-state' }]],
-  ['the role root', other, other, [{ backup }]],
-  ['kill is not possible', {}, {}, [{ drill: 'leader-transfer', set: { how: 'kill' } }]],
-  ['the role root', other, other, [{ drill: 'leader-transfer' }]],
-  ['Name a `user`', anonymous, anonymous, [{ drill: 'steady-state' }]],
-  ['may not write', denied, denied, [{ drill: 'steady-state' }]],
-  ['needs a password', root, root, [{ backup }, { rehearse: backup }]],
-])(
-  'finds "%s" with %j and %j for %j',
-  { timeout: 60_000 },
-  async ([problem, first, last, stages], context) => {
-    context
-      .expect(await problemsOn([first, first, last], stages))
-      .toEqual(problem === '' ? [] : [expect.stringContaining(problem)]);
-  },
-);
+const problemsIn = (points: readonly Precondition[]): string[] =>
+  points.flatMap(({ problem }) => problem ?? []);
+
+const three = await startMembers([{}, {}, {}]);
+afterAll(() => three[Symbol.asyncDispose]());
+
+/** What `check` objects to in the stages, on three members with these limits. */
+async function problemsOf(stages: Stage[], lacks: Lacks = { access: 'no access' }, access = {}) {
+  const members = three.members.map((each) => ({ ...each, lacks }));
+  return problemsIn(await checkStagesOn(planOf(...stages), members, access, 1000));
+}
+
+const backup = join(tmpdir(), 'backups');
+const root = { hasAuth: true };
+
+test.for<[string, object, Stage[]]>([
+  ['', {}, [{ drill: 'leader-transfer' }, { backup }, { rehearse: backup }]],
+  ['', {}, [{ backup: join(backup, 'today') }, { rehearse: backup }]],
+  ['no complete backup', {}, [{ backup: join(backup, 'a/b') }, { rehearse: backup }]],
+  ['', root, [{ drill: 'leader-transfer' }, { backup }]],
+  ['kill is not possible', {}, [{ drill: 'leader-transfer', set: { how: 'kill' } }]],
+  ['the role root', { ...root, lacksRoot: true }, [{ drill: 'leader-transfer' }]],
+  ['needs a password', root, [{ backup }, { rehearse: backup }]],
+])('finds "%s" with %j for %j', async ([problem, access, stages]) => {
+  expect(await problemsOf(stages, undefined, access)).toEqual(
+    problem === '' ? [] : [expect.stringContaining(problem)],
+  );
+});
+
+const other = { fails: { Authenticate: 'authentication failed', HashKV: 'permission denied' } };
+
+test.concurrent.for<[string, FakeMember[], Stage[]]>([
+  ['', [{}, {}, { leader: 0 }], [{ backup }]],
+  [
+    'm3 is unhealthy (it has no leader)',
+    [{}, {}, { leader: 0 }],
+    [{ backup }, { drill: 'steady-state' }],
+  ],
+  ['the role root', [other], [{ backup }]],
+  // A single voter has no data to compare.
+  ['', [other, { ...other, isLearner: true }], [{ drill: 'steady-state' }]],
+  ['Name a `user`', [{ fails: { Put: 'user name is empty' } }], [{ backup }]],
+  ['may not write', [{ fails: { Put: 'permission denied' } }], [{ backup }]],
+])('finds "%s" on the members %j for %j', async ([problem, fakes, stages], context) => {
+  context
+    .expect(problemsIn(await pointsOn(fakes, stages)))
+    .toEqual(problem === '' ? [] : [expect.stringContaining(problem)]);
+});
 
 test('the health of learners is left out, and the check says so', async () => {
-  await using cluster = await startFakeMembers([{}, { isLearner: true }]);
-  const found = await identifyMembers(cluster.at(1, 2).map((target) => ({ target })));
-  const members = found.map((each) => ({ ...each, runsAs: '', lacks: {} }));
-  const plan = { ...planOf({ drill: 'steady-state' }), hypothesis: [] };
-  expect((await checkPlan(plan, members, {}, 1000))[0]?.what).toBe('Health of the voters');
+  const [health] = await pointsOn([{}, { isLearner: true }], [{ drill: 'steady-state' }]);
+  expect(health?.what).toBe('Health of the voters');
 });
 
 test('says that it could not check the links of members without metrics', async () => {
-  await using cluster = await startFakeMembers([{}, {}, {}]);
-  const found = await identifyMembers(cluster.at(1, 2, 3).map((target) => ({ target })));
-  const members = found.map((each) => ({ ...each, runsAs: '', lacks: {} }));
-  const plan = { ...planOf({ drill: 'steady-state' }), hypothesis: [] };
-  expect((await checkPlan(plan, members, {}, 1000))[0]).toEqual({
+  const [health] = await pointsOn([{}, {}, {}], [{ drill: 'steady-state' }]);
+  expect(health).toEqual({
     what: expect.stringContaining('(not checked: the connections between members'),
   });
-});
-
-test('a single voter needs no root role, because there is nothing to compare', async () => {
-  const learner = { ...other, isLearner: true };
-  expect(await problemsOn([other, learner, learner], [{ drill: 'steady-state' }])).toEqual([]);
 });
 
 test.for(['m1,m2', 'follower,follower', 'random,random'])(
@@ -178,7 +183,7 @@ test('a plan that starts a cluster may use the backup of another one', async () 
   const below = { backup: join(folder.path, 'today') };
   const [, afterOwn] = await checkOwnCluster(planOf(below, stage), 3);
   expect(afterOwn?.problem).toContain('has authentication on');
-  expect(await problemsOn([{}, {}, {}], [stage])).toEqual([
+  expect(await problemsOf([stage])).toEqual([
     expect.stringContaining('no complete backup of this cluster'),
   ]);
 });
@@ -220,42 +225,9 @@ test.concurrent.for<[Stage, Lacks, string]>([
   [{ drill: 'chaos', set: { actions: 'delay' } }, { tc: 'no tc' }, 'delay is not possible'],
 ])('%j with the limits %j', { timeout: 60_000 }, async ([stage, lacks, problem], context) => {
   context
-    .expect(await problemsOn([{}, {}, {}], [stage], lacks))
+    .expect(await problemsOf([stage], lacks))
     .toEqual(problem === '' ? [] : [expect.stringContaining(problem)]);
 });
-
-test('an expected alert that already fires makes only its stage inconclusive', async () => {
-  const firing = '{"data":{"result":[{"value":[0,"1"]}]}}';
-  await using server = createServer((_, response) => response.end(firing));
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  const prometheus = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  const expectAlert = { prometheus, name: 'Down', within: '1m' };
-  const [, alert] = await checkOwnCluster(planOf({ pause: 'Wait', expectAlert }), 3);
-  expect(alert?.problem).toBe('It is not met (firing), so its stage would be inconclusive.');
-});
-
-test.for([
-  ['timestamp(up)', undefined],
-  ['nothing', expect.stringContaining('Prometheus scrapes nothing for it')],
-  ['ALERTS', expect.stringContaining('It is not met')],
-])(
-  'a silent alert counts only if a target is scraped: %s has a value',
-  async ([asked, problem]) => {
-    const groups = [{ rules: [{ name: 'Down', query: 'has_leader == 0' }] }];
-    await using server = createServer(({ url = '' }, response) => {
-      const hasValue = url.endsWith('=time()') || url.includes(asked);
-      const result = hasValue ? [{ value: [0, '1000'] }] : [];
-      response.end(JSON.stringify({ data: { groups, result } }));
-    });
-    await once(server.listen(0, '127.0.0.1'), 'listening');
-    const prometheus = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-    await using cluster = await startFakeMembers([{}]);
-    const found = await identifyMembers(cluster.at(1).map((target) => ({ target })));
-    const members = found.map((each) => ({ ...each, runsAs: '', lacks: {} }));
-    const plan = { ...planOf({ pause: 'Talk' }), hypothesis: [{ prometheus, alert: 'Down' }] };
-    expect((await checkPlan(plan, members, {}, 1000)).at(-1)?.problem).toEqual(problem);
-  },
-);
 
 const tooOld = 'written by etcd 3.7, and etcd 3.6.16 does not start';
 
@@ -273,7 +245,7 @@ test.concurrent.for([
         mode: 0o755,
       });
     const etcd = source.replace('dir:', `dir:${folder.path}`);
-    expect(await problemsOn([{}, {}, {}], [{ backup }, { rehearse: backup, etcd }])).toEqual(
+    expect(await problemsOf([{ backup }, { rehearse: backup, etcd }])).toEqual(
       problems.map((text) => expect.stringContaining(text) as string),
     );
   },
@@ -287,165 +259,4 @@ test.for<[Stage, boolean]>([
 ])('%j says that the kernel was not checked: %s', async ([stage, isSaid]) => {
   const [point] = await checkOwnCluster(planOf(stage), 3);
   expect(point?.what.includes('kernel')).toBe(isSaid);
-});
-
-/** A Prometheus with one rule for the alert Down, and series of these jobs. */
-async function prometheusWith(
-  rule: object,
-  jobs?: readonly string[],
-  warnings?: readonly string[],
-) {
-  const limit = { type: 'recording', name: 'limit', query: 'vector(0)', labels: { job: 'own' } };
-  const groups = [{ rules: [{ name: 'Down', query: 'has_leader == 0', ...rule }, limit] }];
-  const server = createServer(({ url = '' }, response) => {
-    const { searchParams } = new URL(url, 'http://h');
-    const asked = searchParams.get('query') ?? '';
-    const hasValue = asked === 'time()' || asked.includes('timestamp(up)');
-    const result = hasValue ? [{ value: [0, '1000'] }] : [];
-    const hoursBack = (Date.now() / 1000 - Number(searchParams.get('start'))) / 3600;
-    const old = ['renamed', 'etcd_debugging_mvcc_put_total', 'etcd_server_was_leader'];
-    const values = jobs?.concat(hoursBack > 6 ? old : []);
-    response.end(
-      JSON.stringify({ data: url.includes('/values') ? values : { groups, result }, warnings }),
-    );
-  });
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  const prometheus = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  return { prometheus, [Symbol.asyncDispose]: () => server[Symbol.asyncDispose]() };
-}
-
-test.for([
-  ['has_leader{job="etcd"} == 0', ['node'], true],
-  ['has_leader{job="etcd",zone="a"} == 0', ['node', 'etcd'], false],
-  ['has_leader{job="etcd"} == 0', undefined, false],
-  ['a{job="old"} == 0 or a{job=~"et.*"} == 0', ['etcd'], false],
-  ['a{job="old"} == 0 or b == 0', [], false],
-  ['a{job="old"} == 0 and b == 0', [], true],
-  ['changes(a{job="renamed"}[1h]) > 0', ['etcd'], true],
-  ['changes(a{job="renamed"}[1d]) > 0', ['etcd'], false],
-  ['a{job="renamed"} offset 6h > 0', ['etcd'], false],
-  ['a{job="old"} > on () limit', ['etcd'], true],
-  ['a > on () limit{job="own"}', ['etcd'], false],
-  ['a{job="renamed"} @ 1000 > 0', ['etcd'], false],
-  ['a{job=~"[[:alpha:]]+"} == 0', ['etcd'], false],
-  ['ALERTS{job="storage"} or a{job="old"}', [], false],
-  ['absent(up{job="etcd"}) and on () hour() > 8', [], false],
-  ['(sum(errors{job="vector-db"}) or vector(0)) > 5', [], true],
-] as const)('the rule %s with the jobs %j cannot fire: %s', async ([query, known, isBlind]) => {
-  await using server = await prometheusWith({ query }, known);
-  const why = await whyBlind({ prometheus: server.prometheus, alert: 'Down' });
-  expect(why !== undefined).toBe(isBlind);
-  const counting = 'count(ALERTS{alertname="Down"}) or vector(0)';
-  const byQuery = await whyBlind({ prometheus: server.prometheus, query: counting });
-  expect(byQuery !== undefined).toBe(isBlind);
-});
-
-test.for([
-  [
-    'kube-etcd',
-    [
-      'hypothesis,0: Prometheus has no recent series with job="kube-etcd", so the query observes nothing.',
-    ],
-  ],
-  ['etcd', []],
-] as const)('a day with a query of the job %s reports %j', async ([job, notices]) => {
-  await using server = await prometheusWith({}, ['etcd']);
-  const query = `count(up{job="${job}"} == 0) or vector(0)`;
-  const hypothesis = [{ prometheus: server.prometheus, query, is: '<= 1' }];
-  const plan = { ...planOf({ pause: 'Talk' }), cluster: 'c.yaml', hypothesis };
-  expect(await noticesOf({ plan, placeOf: String })).toEqual(notices);
-});
-
-test.for([
-  [{ fault: 'stop', target: 'follower' }, true],
-  [{ pause: 'Stop one', for: '119s' }, true],
-  [{ pause: 'Stop one', for: '2m' }, false],
-  [{ pause: 'Stop one' }, false],
-  [{ drill: 'pause', for: '10s' }, true],
-  [{ drill: 'pause', for: '3m' }, false],
-  [{ drill: 'kill', for: '10s', set: { times: 2 } }, true],
-  [{ drill: 'kill', for: '10s', set: { times: 3 } }, false],
-  [{ drill: 'kill', for: '10s', set: { mode: 'rolling' } }, false],
-] as const)('%j is too short for a rule that waits 3 min: %s', async ([stage, isShort]) => {
-  await using server = await prometheusWith({ duration: 180 });
-  const expectAlert = { prometheus: server.prometheus, name: 'Down', within: '5m' };
-  const points = await checkOwnCluster(planOf({ ...stage, expectAlert }), 3);
-  expect(points.at(-1)?.problem).toEqual(
-    isShort ? expect.stringContaining('Raise `for` of the stage') : undefined,
-  );
-});
-
-test('a query may ask whether a job is absent', async () => {
-  await using server = await prometheusWith({}, ['etcd']);
-  const query = 'absent(up{job="migration"})';
-  expect(await whyBlind({ prometheus: server.prometheus, query })).toBeUndefined();
-});
-
-test('a job may exist if Prometheus warns that its list is incomplete', async () => {
-  await using server = await prometheusWith(
-    { query: 'up{job="far"} == 0' },
-    [],
-    ['not implemented'],
-  );
-  expect(await whyBlind({ prometheus: server.prometheus, alert: 'Down' })).toBeUndefined();
-});
-
-test('an alert on a missing job can fire if it is pending', async () => {
-  const alerts = [{ state: 'pending', labels: {}, value: '1', activeAt: '2026-01-01T00:00:00Z' }];
-  await using server = await prometheusWith({ query: 'absent(up{job="etcd"})', alerts }, []);
-  expect(await whyBlind({ prometheus: server.prometheus, alert: 'Down' })).toBeUndefined();
-});
-
-test('rejects a hypothesis whose alert reads a job that does not exist', async () => {
-  await using server = await prometheusWith({ query: 'up{job="etdc"} == 0' }, ['etcd']);
-  await using cluster = await startFakeMembers([{}]);
-  const found = await identifyMembers(cluster.at(1).map((target) => ({ target })));
-  const members = found.map((each) => ({ ...each, runsAs: '', lacks: {} }));
-  const hypothesis = [{ prometheus: server.prometheus, alert: 'Down' }];
-  const points = await checkPlan({ ...planOf({ pause: 'Talk' }), hypothesis }, members, {}, 1000);
-  expect(points.at(-1)?.problem).toContain('no recent series with job="etdc", so Down cannot fire');
-});
-
-test.for([
-  [{ duration: 59 }, undefined],
-  [{ duration: 60 }, /^Its rule waits/],
-  [{ duration: 180 }, /^Its rule waits 3 min .* within 1m/],
-  [
-    { alerts: [{ state: 'pending', labels: {}, value: '0', activeAt: '2026-01-01T00:00:00Z' }] },
-    /^It is not met \(pending\)/,
-  ],
-] as const)('an alert with %j is expected within a minute', async ([rule, problem]) => {
-  await using server = await prometheusWith(rule);
-  const expectAlert = { prometheus: server.prometheus, name: 'Down', within: '1m' };
-  const [, alert] = await checkOwnCluster(planOf({ pause: 'Wait', expectAlert }), 3);
-  expect(alert?.problem).toEqual(problem && expect.stringMatching(problem));
-});
-
-test.for([
-  ['ectd_server_has_leader', 'etcd_server_has_leader'],
-  ['etcd_server_has_leadr', 'etcd_server_has_leader'],
-  ['etcd_server_proposals_failed', 'etcd_server_proposals_failed_total'],
-  ['etcd_server_proposals_failed_totl', 'etcd_server_proposals_failed_total'],
-  ['etcd_debugging_mvcc_put_total', 'etcd_mvcc_put_total'],
-  ['etcd_server_has_leader', undefined],
-  ['etcd_server_was_leader', undefined],
-  ['etcd_network_peer_sent_failures_total', undefined],
-  ['etcd_server_is_learnr', 'etcd_server_is_learner'],
-  ['etcd_gateway_5xx_total', undefined],
-  ['etcd_server_has_leadr or etcd_mvcc_put_total', undefined],
-] as const)('a query of %s means %s', async ([read, meant]) => {
-  await using server = await prometheusWith({}, [
-    'etcd_server_has_leader',
-    'etcd_server_proposals_failed_total',
-    'etcd_mvcc_put_total',
-    'etcd_network_peer_sent_bytes_total',
-    'etcd_server_is_leader',
-    'etcd_server_is_learner',
-    'etcd_gateway_2xx_total',
-  ]);
-  const query = `count(${read}) or vector(0)`;
-  expect(await whyBlind({ prometheus: server.prometheus, query })).toBe(
-    meant &&
-      `Prometheus has no recent series named ${read} (it has ${meant}), so the query observes nothing`,
-  );
 });

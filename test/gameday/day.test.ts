@@ -1,5 +1,12 @@
 import { expect, test } from 'vitest';
-import { checklist, type Day, followUps, reactions } from '../../src/gameday/day.ts';
+import {
+  checklist,
+  type Day,
+  daySchema,
+  followUps,
+  kindOf,
+  reactions,
+} from '../../src/gameday/day.ts';
 import { renderDay } from '../../src/gameday/page.ts';
 
 const day: Day = {
@@ -218,4 +225,12 @@ test.for([
   const stages = [{ ...stage, injectedMs: 15_000 }];
   const notes = [{ t, kind: 'noticed', text: 'Paged' } as const];
   expect(followUps({ ...day, stages, notes, hypothesis: [] })).toHaveLength(open);
+});
+
+test('a day that was saved with the times of its alert, and without kinds, opens with its figures', () => {
+  const times = { injectedMs: 11_000, actedMs: 11_000, onsetMs: 40, causesMs: [], faultMs: 9000 };
+  const stages = day.stages.slice(1).map((stage) => ({ ...stage, ...times }));
+  const saved = daySchema.parse({ ...day, cluster: ['staging.yaml'], stages });
+  expect(saved.stages.map(kindOf)).toEqual(['breaking']);
+  expect(reactions(saved)).toEqual({ 'Time until noticed': 4000, 'Time until recovered': 9000 });
 });

@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
-import { disturbancesOf, laterCauses } from '../../src/gameday/disturbances.ts';
-import { longestFaultMs } from '../../src/gameday/expect-alert.ts';
+import { disturbancesOf, laterCauses, longestFaultMs } from '../../src/gameday/disturbances.ts';
 import type { JournalEvent } from '../../src/record/journal/events.ts';
 import { finalStep, steadyStep } from '../../src/run/timeline.ts';
 import { faultEvents, memberState, runOf } from '../fixtures/run-builder.ts';

@@ -1,17 +1,9 @@
 import { expect, test } from 'vitest';
-import { judgeWrites } from '../../src/gameday/conditions.ts';
 import type { Day } from '../../src/gameday/day.ts';
-import {
-  judgeDay,
-  codeOfDay,
-  withLapse,
-  withLeftCluster,
-  stageState,
-  stopReason,
-  united,
-  withReading,
-  withRecovery,
-} from '../../src/gameday/judge-day.ts';
+import { codeOfDay, judgeDay, withLeftCluster } from '../../src/gameday/judge-day.ts';
+import { stageState } from '../../src/gameday/judge-stage.ts';
+import { judgeWrites } from '../../src/gameday/judge-writes.ts';
+import { withReading } from '../../src/gameday/watch-conditions.ts';
 
 test.for([
   [0, false, 'passed'],
@@ -31,30 +23,6 @@ test.for([
 test('a backup that cannot be taken or is damaged has failed', () => {
   expect(stageState(3, false, true)).toBe('failed');
   expect(stageState(2, false, true)).toBe('inconclusive');
-});
-
-const last = (state: 'broken' | 'no data') => ({ title: 'writes', state, value: '9 s' });
-
-test('a stage that does not recover has not passed', () => {
-  const passed = { state: 'passed', result: 'Fine.' } as const;
-  expect(withRecovery(passed, last('broken'), 60_000)).toEqual({
-    state: 'failed',
-    result: 'Fine. The hypothesis did not hold again within 60 s: writes (9 s).',
-  });
-  expect(withRecovery(passed, last('no data'), 60_000).state).toBe('inconclusive');
-  expect(withRecovery({ state: 'inconclusive' }, last('broken'), 60_000).state).toBe('failed');
-  expect(withRecovery({ state: 'failed' }, last('no data'), 60_000).state).toBe('failed');
-  expect(withRecovery({ state: 'cleanup-failed' }, last('broken'), 60_000).state).toBe(
-    'cleanup-failed',
-  );
-});
-
-test('a stop condition without data ends the day, too', () => {
-  expect(stopReason('no alert Down', { state: 'holds', value: 'silent' })).toBeUndefined();
-  for (const state of ['broken', 'no data'] as const)
-    expect(stopReason('no alert Down', { state, value: 'x' })).toBe(
-      'Stop condition: no alert Down (x)',
-    );
 });
 
 const part: Day['hypothesis'][number] = {
@@ -98,6 +66,13 @@ test.for([
     { state: 'inconclusive', reason: 'The hypothesis had no data for a while: writes' },
   ],
   [
+    { stages: [stage('passed')], hypothesis: [{ ...part, doubtful: span }] },
+    {
+      state: 'inconclusive',
+      reason: 'The hypothesis did not hold, perhaps only because of a gap in the scrapes: writes',
+    },
+  ],
+  [
     { stages: [stage('planned')], hypothesis: [part] },
     { state: 'inconclusive', reason: 'Drill kill did not end' },
   ],
@@ -130,16 +105,6 @@ test.for([
 });
 
 test.for([
-  ['failed', 'Again: writes (9 s).', false],
-  ['inconclusive', 'Unknown: writes (9 s).', true],
-  ['failed', 'The drill failed.', true],
-] as const)('a stage that is %s with "%s" tells a lapse: %s', ([state, result, isTold]) => {
-  const end = withLapse({ state, result }, last('broken'));
-  expect(end.state).toBe('failed');
-  expect(end.result?.includes('The hypothesis did not hold')).toBe(isTold);
-});
-
-test.for([
   ['passed', 'passed', 0],
   ['failed', 'failed', 1],
   ['stopped', 'stopped', 1],
@@ -166,43 +131,4 @@ test('a pause of writes continues a break that ended when it began', () => {
   const reading = judgeWrites([{ lengthMs: 1700, stalledMs: 0, endedMs: 3000 }], 700);
   const shown = withReading({ ...part, broken: [{ fromMs: 1000, toMs: 2000 }] }, reading, 3900);
   expect(shown.broken).toEqual([{ fromMs: 1000, toMs: 3000 }]);
-});
-
-test('spans that touch or overlap count as one', () => {
-  const spans = [[8, 9], [1, 3], [3, 6], [4, 5], [9]] as const;
-  expect(united(spans.map(([fromMs, toMs]) => ({ fromMs, toMs })))).toEqual([
-    { fromMs: 1, toMs: 6 },
-    { fromMs: 8 },
-  ]);
-});
-
-test('a break that a gap may explain is told as a break, and ends with the next reading', () => {
-  const gap = 'did not hold, perhaps only because of a gap in the scrapes: quorum';
-  const reading = { title: 'quorum', state: 'no data', value: '1', isDoubtful: true } as const;
-  expect(withLapse({ state: 'passed' }, reading)).toEqual({
-    state: 'inconclusive',
-    result: `The hypothesis ${gap} (1).`,
-  });
-  const shown = { ...reading, broken: [], missing: [], doubtful: [{ fromMs: 1 }] };
-  expect(judgeDay({ stages: [], hypothesis: [shown] }, undefined)).toEqual({
-    state: 'inconclusive',
-    reason: `The hypothesis ${gap}`,
-  });
-  expect(withReading(shown, { state: 'broken', value: '1' }, 5)).toMatchObject({
-    doubtful: [{ fromMs: 1, toMs: 5 }],
-    broken: [{ fromMs: 5 }],
-  });
-});
-
-test('a span within another one does not replace it, even if they end together', () => {
-  const outer = { fromMs: 1, toMs: 6, why: 'outer' };
-  expect(united([outer, { fromMs: 3, toMs: 6, why: 'inner' }])).toEqual([outer]);
-});
-
-test.for([{ fromMs: 0, toMs: 5 }, { fromMs: 5 }])('%j is only a part of the day', (missing) => {
-  const { reason } = judgeDay(
-    { stages: [], hypothesis: [{ ...part, missing: [missing] }] },
-    undefined,
-  );
-  expect(reason).toContain('had no data for a while');
 });

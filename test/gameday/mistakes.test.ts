@@ -4,9 +4,10 @@ import { expect, test, vi } from 'vitest';
 import { checkOwnCluster } from '../../src/gameday/check-plan.ts';
 import { findMistakes, zoneProblem } from '../../src/gameday/find-mistakes.ts';
 import { identityOf } from '../../src/gameday/choose-backup.ts';
-import { type Place, wordsOf } from '../../src/gameday/perform-stage.ts';
+import type { Place } from '../../src/gameday/place.ts';
+import { wordsOf } from '../../src/gameday/stage-words.ts';
 import { type Plan, planSchema } from '../../src/gameday/plan.ts';
-import { settleDrill } from '../../src/gameday/settle-stage.ts';
+import { resolveDrill } from '../../src/gameday/resolve-drill.ts';
 import { problemOfStrike, type Voters } from '../../src/gameday/try-strike.ts';
 import { temporaryFolder } from '../fixtures/snapshots.ts';
 
@@ -20,7 +21,7 @@ const plan = (fields: object): Plan =>
   });
 
 test('`target` and `for` are the parameters of a drill that has them', async () => {
-  const { settings, mistakes, values } = await settleDrill({
+  const { settings, mistakes, values } = await resolveDrill({
     drill: 'kill',
     target: 'follower',
     for: '3m',
@@ -88,7 +89,7 @@ test('finds a drill of the configuration by its name, as `drill run` does', asyn
   const config = JSON.stringify({ scenarios: [own] });
   writeFileSync(join(folder.path, 'drill.config.mts'), `export default ${config};`);
   using _ = vi.spyOn(process, 'cwd').mockReturnValue(folder.path);
-  expect(await settleDrill({ drill: 'own', target: 'follower' })).toMatchObject({
+  expect(await resolveDrill({ drill: 'own', target: 'follower' })).toMatchObject({
     settings: ['target=follower'],
     mistakes: [],
   });

@@ -14,20 +14,16 @@ import { openSnapshot } from '../../src/backup/snapshot/open-snapshot.ts';
 import type { KeptBackup } from '../../src/backup/take/rotate.ts';
 import { faultsOf } from '../../src/facts/faults.ts';
 import { backupToRehearse, requireNewest } from '../../src/gameday/choose-backup.ts';
-import {
-  afterFault,
-  current,
-  performStage,
-  type Place,
-  resultOf,
-  wordsOf,
-} from '../../src/gameday/perform-stage.ts';
+import { afterFault, performStage, resultOf } from '../../src/gameday/perform-stage.ts';
+import { current, type Place } from '../../src/gameday/place.ts';
 import type { Stage } from '../../src/gameday/plan.ts';
 import { removePractice } from '../../src/gameday/practice-cluster.ts';
+import { wordsOf } from '../../src/gameday/stage-words.ts';
 import { durationMs } from '../../src/lib/duration.ts';
+import type { JournalEvent } from '../../src/record/journal/events.ts';
 import { steadyStep } from '../../src/run/timeline.ts';
 import { startFakeMembers } from '../fixtures/fake-members.ts';
-import { manifest } from '../fixtures/rehearsal.ts';
+import { manifest, rehearsal } from '../fixtures/rehearsal.ts';
 import { resultOf as savedResult } from '../fixtures/results.ts';
 import { faultEvents, runOf } from '../fixtures/run-builder.ts';
 import { goldenSnapshot, temporaryFolder, written } from '../fixtures/snapshots.ts';
@@ -72,44 +68,47 @@ test('rehearses no backup from before the cluster lost its data, but one of the 
   );
 });
 
-test('a backup that was taken does not hide that the data of a member differs', () => {
-  const output = `saved /backups/etcd-r9.db
-  8 keys at revision 9
-  the same keys as m2
-  WARNING: the data of m3 differs: replace this member
-  data not compared: m4 (no answer)
-`;
-  expect(resultOf({ folder: undefined, output, code: 0 })).toBe(
-    'Saved /backups/etcd-r9.db; 8 keys at revision 9; the same keys as m2; WARNING: the data of m3 differs: replace this member; data not compared: m4 (no answer).',
-  );
-  expect(resultOf({ folder: undefined, output: 'one\n\n two \n', code: 3 })).toBe('two');
-});
+const ofFault = { t: 1, fault: 'f1', reason: 'no answer' };
 
-test.for<[code: number, output: string, result: string]>([
+test.for<[code: number, JournalEvent[], output: string, result: string]>([
+  [2, [{ type: 'fault.unproved', ...ofFault }], 'reverted', 'No effect: no answer.'],
   [
     2,
-    'f1: Kill m1\n  no effect: m1 runs again\n  reverting\n  reverted:\n    m1 runs (PID 2702)\n',
-    'No effect: m1 runs again',
-  ],
-  [
-    2,
-    'f1: Kill m1\n  already reverted: its lease had expired\n  reverted:\n    m1 runs\n',
-    'Already reverted: its lease had expired',
-  ],
-  [
-    1,
-    'drill: m1: it lags\ndrill: No member served a good snapshot:\n  m1: it lags\nNo backup was written.\n',
-    'No member served a good snapshot:\n  m1: it lags\nNo backup was written.',
+    [{ type: 'fault.lease-expired', ...ofFault }],
+    'reverted',
+    'Its lease or its time expired before drill reverted it.',
   ],
   [
     4,
-    '  could not be reverted: no answer\n  revert it by hand:\n    iptables -F own\ndrill: could not revert\n',
-    'Could not be reverted: no answer\n  revert it by hand:\n    iptables -F own\ndrill: could not revert',
+    [{ type: 'fault.heal-failed', ...ofFault, commands: ['iptables -F own'] }],
+    '',
+    'Could not be reverted: no answer. Revert it by hand:\niptables -F own',
   ],
-  [130, '  reverted:\n    m1 runs\ndrill: SIGTERM: reverting the fault\n', 'It ended early.'],
-])('a stage that ends with exit code %i says why', ([code, output, result]) =>
-  expect(resultOf({ folder: undefined, output, code })).toBe(result),
+  [1, faultEvents(), 'reverted\n  not recovered: m1\n', 'not recovered: m1'],
+  [1, [], 'saved a.db\n\n  the data of m3 differs\n', 'saved a.db; the data of m3 differs'],
+  [130, [], 'reverted', 'It ended early.'],
+])('a stage that ends with exit code %i says why (%#)', ([code, events, output, result]) =>
+  expect(resultOf({ folder: undefined, output, code }, undefined, events)).toBe(result),
 );
+
+test.for([
+  [0, 'FAILED  Lost writes', 'passed'],
+  [1, 'PASSED  Repaired', 'failed'],
+] as const)('exit code %i decides, although the stage prints "%s"', async ([code, text, state]) => {
+  using folder = temporaryFolder();
+  const { argv } = process;
+  onTestFinished(() => void (process.argv = argv));
+  const told = `process.send({ result: { headline: 'Told.' } }, () => process.exit(${code}))`;
+  process.argv = argv.with(
+    1,
+    written(folder.path, `console.log('${text}\\n'); ${told}`, 'drill.cjs'),
+  );
+  const { signal } = new AbortController();
+  expect(await performStage({ exercise: 'x' }, placeIn(folder.path), signal)).toEqual({
+    state,
+    result: 'Told.',
+  });
+});
 
 /** Of a cluster with five members. */
 function placeIn(folder: string): Place {
@@ -479,8 +478,11 @@ test('a rehearsal uses the etcd of its stage, or that of the cluster that made t
 test('a rehearsal with another etcd, or without data of an external cluster, becomes a follow-up', async () => {
   using folder = temporaryFolder();
   keep(folder.path, 2);
-  const used = 'Using etcd 3.7.3: etcd 3.5.21 is not available';
-  const { json } = savedResult('rehearse', { notices: [used, onlyOwnKeys, 'Kubernetes: 3 pods'] });
+  const { json } = savedResult('rehearse', {
+    notices: [onlyOwnKeys, 'Kubernetes: 3 pods'],
+    backup: { ...rehearsal, manifest: { ...manifest, etcdVersion: '3.5.21' } },
+  });
+  const used = `The rehearsal used etcd ${json.versions.etcd}, and the backup is of 3.5.21.`;
   written(folder.path, JSON.stringify(json), 'run.json');
   const { argv } = process;
   onTestFinished(() => void (process.argv = argv));

@@ -59,7 +59,7 @@ test('runs a plan at its time in its time zone, once', async () => {
   const run = async ({ name }: Plan) => held.push(name);
   expect(await serveFor(59, { run })).toEqual(['a: next on 2026-12-15T08:00:00.000Z']);
   expect(held).toEqual([]);
-  const lines = await serveFor(180, { run });
+  const lines = await serveFor(65, { run });
   expect(held).toEqual(['a']);
   expect(lines.at(-1)).toBe('a: next on 2026-12-22T08:00:00.000Z');
 });

@@ -11,7 +11,7 @@ import { relatedTests } from './run-tests.ts';
 
 /** What judges game days, exercises and merged results. No defect may slip through. */
 const judges = [
-  ...['check-plan', 'conditions', 'expect-alert', 'judge-day', 'try-strike'].map(
+  ...['check-plan', 'expect-alert', 'judge-day', 'judge-stage', 'settle', 'try-strike'].map(
     (name) => `gameday/${name}`,
   ),
   ...['debriefing', 'judge', 'missing-writes', 'next-start'].map((name) => `training/${name}`),

@@ -2,15 +2,11 @@ import { newestOf } from '../../backup/take/newest-backup.ts';
 import { backupsIn } from '../../backup/take/rotate.ts';
 import type { SurveyedMember } from '../../cluster/attached/survey.ts';
 import { identityOf } from '../../gameday/choose-backup.ts';
-import {
-  checkOwnCluster,
-  checkPlan,
-  expiryProblem,
-  type Precondition,
-} from '../../gameday/check-plan.ts';
+import { checkOwnCluster, checkPlan, expiryProblem } from '../../gameday/check-plan.ts';
 import { backupNeededAtMs, durationOf } from '../../gameday/estimates.ts';
 import { notify, receiverName } from '../../gameday/notify.ts';
 import type { Plan } from '../../gameday/plan.ts';
+import type { Precondition } from '../../gameday/precondition.ts';
 import { readPlan } from '../../gameday/read-plan.ts';
 import { findMistakes } from '../../gameday/find-mistakes.ts';
 import { nextDates } from '../../gameday/next-dates.ts';

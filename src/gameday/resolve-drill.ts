@@ -22,7 +22,7 @@ export interface Settings {
 }
 
 /** A drill with its settings. */
-export interface SettledDrill extends Settings {
+export interface ResolvedDrill extends Settings {
   /** All its parameters; durations in milliseconds. Undefined if the drill or a setting does not exist. */
   readonly values?: Readonly<Record<string, string | number | boolean>>;
   /** The faults that it injects into a running cluster; undefined if it needs its own. */
@@ -40,7 +40,7 @@ export interface SettledDrill extends Settings {
 }
 
 /** Finds the drill of a stage, and what the stage sets. */
-export async function settleDrill(stage: Stage): Promise<SettledDrill> {
+export async function resolveDrill(stage: Stage): Promise<ResolvedDrill> {
   const { drill = '', set = {} } = stage;
   let given: Settings = { settings: words(set), mistakes: [] };
   try {
@@ -80,11 +80,11 @@ export async function settleDrill(stage: Stage): Promise<SettledDrill> {
 }
 
 export const breaksSomething = async (stage: Stage): Promise<boolean> =>
-  stage.fault !== undefined || (stage.drill !== undefined && !(await settleDrill(stage)).harmless);
+  stage.fault !== undefined || (stage.drill !== undefined && !(await resolveDrill(stage)).harmless);
 
 /** About how long a drill waits, in ms: its durations times its repetitions. */
 export function waitsOf(
-  { values = {}, durations = [] }: SettledDrill,
+  { values = {}, durations = [] }: ResolvedDrill,
   cluster: Plan['cluster'],
 ): number {
   const { times, rounds, cycles, mode, pace, rest } = values;
