@@ -29,8 +29,6 @@ import { requireEtcd } from './require-etcd.ts';
 import { problemWith, resolveDrill } from './resolve-drill.ts';
 import { isOwnDrill, problemOfStrike, type Voters } from './try-strike.ts';
 
-type Access = Pick<ClusterState, 'hasAuth' | 'lacksRoot'>;
-
 /** Checks every stage and condition of a plan against its running cluster. Breaks nothing. */
 export async function checkPlan(
   plan: Plan,
@@ -56,7 +54,7 @@ export async function checkPlan(
 export function checkStagesOn(
   plan: Plan,
   members: readonly SurveyedMember[],
-  access: Access,
+  { lacksRoot }: Pick<ClusterState, 'lacksRoot'>,
   electionMs: number,
 ): Promise<Precondition[]> {
   const absent = (members[0]?.listed ?? []).filter((each) => neverStarted(each) && !each.isLearner);
@@ -65,8 +63,8 @@ export function checkStagesOn(
     absent: absent.length,
     electionMs,
   };
-  return checkStages(plan, voters, members, access, (stage) =>
-    possibleProblem(stage, members, access.lacksRoot === true),
+  return checkStages(plan, voters, members, (stage) =>
+    possibleProblem(stage, members, lacksRoot === true),
   );
 }
 
@@ -96,7 +94,7 @@ export async function checkOwnCluster(plan: Plan, size: number): Promise<Precond
     lacks: {},
   }));
   return [
-    ...(await checkStages(plan, { members, absent: 0 }, [], {}, async () => undefined)),
+    ...(await checkStages(plan, { members, absent: 0 }, [], async () => undefined)),
     ...(await checkConditions(plan)),
     ...(await checkSettling(plan)),
   ];
@@ -106,7 +104,6 @@ const checkStages = (
   { stages }: Plan,
   voters: Voters,
   running: readonly SurveyedMember[],
-  access: Access,
   problemOf: (stage: Stage) => Promise<string | undefined>,
 ): Promise<Precondition[]> =>
   Promise.all(
@@ -117,7 +114,7 @@ const checkStages = (
         (await problemOf(stage)) ??
         (await problemOfStrike(stage, voters)) ??
         folderProblem(stage) ??
-        (await backupProblem(stage, stages.slice(0, index), running, access)),
+        (await backupProblem(stage, stages.slice(0, index), running)),
     })),
   );
 
@@ -151,7 +148,6 @@ async function backupProblem(
   { rehearse, etcd }: Stage,
   earlier: readonly Stage[],
   running: readonly SurveyedMember[],
-  access: Access,
 ): Promise<string | undefined> {
   if (rehearse === undefined) return undefined;
   try {
@@ -164,28 +160,16 @@ async function backupProblem(
     ) {
       const version = running[0]?.status.storageVersion ?? '';
       await requireEtcd(etcd, { clusterVersion: '', path: 'The backup of the day', version });
-      return lockedOut(access, running);
+      return undefined;
     }
     const { path } = await requireNewest(rehearse, identityOf(running), running.length === 0);
     const snapshot = await openSnapshot(path);
     await requireEtcd(etcd, snapshot);
-    return lockedOut({ ...access, hasAuth: snapshot.authEnabled }, running);
+    return undefined;
   } catch (error) {
     return messageOf(error);
   }
 }
-
-/**
- * A restored cluster has the users of its backup, but accepts none of their certificates. Only root may compare its
- * members. Exported for its test.
- */
-export const lockedOut = (
-  { hasAuth, lacksRoot }: Access,
-  [member]: readonly SurveyedMember[],
-): string | undefined =>
-  hasAuth === true && (lacksRoot || member?.target.credentials === undefined)
-    ? 'The backup has authentication on, so the rehearsal needs a password and a user with the role root. Name one with `user` in the cluster file, and set DRILL_PASSWORD.'
-    : undefined;
 
 /** Why drill cannot run a stage on these members. */
 async function possibleProblem(

@@ -9,8 +9,6 @@ import type { Plan } from './plan.ts';
 export interface Place extends Identity {
   /** The cluster file. */
   readonly cluster: string;
-  /** Who drill logs in as. */
-  readonly user?: string | undefined;
   /** drill started the cluster for this day. */
   readonly isOwn: boolean;
   /** The etcd that it started with, if the plan names one. */
@@ -31,7 +29,7 @@ export interface Place extends Identity {
 export async function factsOf(members: readonly IdentifiedMember[], isOwn: boolean) {
   const target = members[0]?.target;
   const quotaBytes = isOwn ? undefined : target && (await readQuota(target));
-  return { ...identityOf(members), user: target?.credentials?.user, quotaBytes };
+  return { ...identityOf(members), quotaBytes };
 }
 
 /** People replace members and restore clusters during a day. While members are missing, the old facts are the best guess. */

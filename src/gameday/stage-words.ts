@@ -46,16 +46,14 @@ function rehearsalWords({ path, manifest }: KeptBackup, stage: Stage, place: Pla
     place.note(
       `The newest backup, ${path}, is ${formatDuration(ageMs)} old. Check that backups are still taken.`,
     );
-  // The restored cluster has the same users; the password is in DRILL_PASSWORD.
-  const { user, quotaBytes } = place;
-  const login = user === undefined ? [] : [`--user=${user}`];
+  const { quotaBytes } = place;
   // `rehearse` needs a quota, so a cluster without one gets enough room.
   const room = quotaBytes === Infinity ? 2 * Math.max(2 ** 30, manifest.sizeBytes) : quotaBytes;
   const quota = room === undefined ? [] : [`--quota=${room}`];
   // The version in a backup does not tell where a build came from.
   const etcd = stage.etcd ?? (manifest.clusterId === place.clusterId ? place.etcd : undefined);
   const version = etcd === undefined ? [] : [`--etcd=${etcd}`];
-  return ['rehearse', path, ...login, ...quota, ...version, ...outputFlag(place)];
+  return ['rehearse', path, ...quota, ...version, ...outputFlag(place)];
 }
 
 const clusterFlags = ({ cluster, backup }: Place): string[] => [

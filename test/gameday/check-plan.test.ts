@@ -11,7 +11,6 @@ import {
   checkPlan,
   checkStagesOn,
   expiryProblem,
-  lockedOut,
 } from '../../src/gameday/check-plan.ts';
 import { backupNeededAtMs, durationOf } from '../../src/gameday/estimates.ts';
 import { planSchema, type Stage } from '../../src/gameday/plan.ts';
@@ -90,7 +89,7 @@ test.for<[string, object, Stage[]]>([
   ['', root, [{ drill: 'leader-transfer' }, { backup }]],
   ['kill is not possible', {}, [{ drill: 'leader-transfer', set: { how: 'kill' } }]],
   ['the role root', { ...root, lacksRoot: true }, [{ drill: 'leader-transfer' }]],
-  ['needs a password', root, [{ backup }, { rehearse: backup }]],
+  ['', root, [{ backup }, { rehearse: backup }]],
 ])('finds "%s" with %j for %j', async ([problem, access, stages]) => {
   expect(await problemsOf(stages, undefined, access)).toEqual(
     problem === '' ? [] : [expect.stringContaining(problem)],
@@ -179,10 +178,10 @@ test('a plan that starts a cluster may use the backup of another one', async () 
   const described = { ...manifest, file, sizeBytes: bytes.length };
   written(folder.path, JSON.stringify(described), `${file}.json`);
   const stage = { rehearse: folder.path, etcd: 'go:3.7.3' };
-  expect((await checkOwnCluster(planOf(stage), 3))[0]?.problem).toContain('has authentication on');
+  expect((await checkOwnCluster(planOf(stage), 3))[0]?.problem).toBeUndefined();
   const below = { backup: join(folder.path, 'today') };
   const [, afterOwn] = await checkOwnCluster(planOf(below, stage), 3);
-  expect(afterOwn?.problem).toContain('has authentication on');
+  expect(afterOwn?.problem).toBeUndefined();
   expect(await problemsOf([stage])).toEqual([
     expect.stringContaining('no complete backup of this cluster'),
   ]);
@@ -196,13 +195,6 @@ test('a folder without backups may be rehearsed after a backup into a folder bel
   ];
   const points = await checkOwnCluster(planOf(...stages), 3);
   expect(points.map(({ problem }) => problem)).toEqual([undefined, undefined]);
-});
-
-test('a rehearsal needs the role root, which compares the restored members', () => {
-  const members = [{ target: { credentials: { user: 'reader' } } }] as never;
-  expect(lockedOut({ hasAuth: true }, members)).toBeUndefined();
-  expect(lockedOut({ hasAuth: false, lacksRoot: true }, members)).toBeUndefined();
-  expect(lockedOut({ hasAuth: true, lacksRoot: true }, members)).toContain('the role root');
 });
 
 const host = lacksOfHost({

@@ -161,9 +161,9 @@ test.for([
   writeFileSync(join(folder.path, file), '');
   truncateSync(join(folder.path, file), sizeBytes);
   writeFileSync(join(folder.path, `${file}.json`), JSON.stringify({ ...manifest, ...own }));
-  const place = { ...placeIn(folder.path), user: 'root', quotaBytes };
+  const place = { ...placeIn(folder.path), quotaBytes };
   expect(await wordsOf({ rehearse: folder.path }, place)).toEqual(
-    expect.arrayContaining(['--user=root', `--quota=${rehearsed}`]),
+    expect.arrayContaining([`--quota=${rehearsed}`]),
   );
 });
 
@@ -592,7 +592,7 @@ test(
       members: members.map(({ name, peerUrls }) => ({ name, peerUrls })),
     };
     writeFileSync(`${path}.json`, JSON.stringify({ ...manifest, ...own, ...facts, ...cluster }));
-    const place = { ...placeIn(folder.path), revision, user: 'root' };
+    const place = { ...placeIn(folder.path), revision };
     const rehearse = () =>
       performStage({ rehearse: folder.path }, place, new AbortController().signal);
     expect(await rehearse()).toMatchObject({
