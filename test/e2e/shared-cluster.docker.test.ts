@@ -203,8 +203,10 @@ async function endsBy(way: string): Promise<void> {
   const output = join(folder.path, 'gamedays', way.replaceAll(/\W/g, ''));
   const hasNoData = way.startsWith('a stop condition');
   let status = 200;
-  const noAlert = '{"data":{"result":[]}}';
-  const alerts = createServer((_, response) => response.writeHead(status).end(noAlert));
+  const alerts = createServer(({ url = '' }, response) => {
+    const result = url.endsWith('time()') ? [0, '1000'] : [];
+    response.writeHead(status).end(JSON.stringify({ data: { result } }));
+  });
   await once(alerts.listen(0, '127.0.0.1'), 'listening');
   await using _ = alerts;
   const { port } = alerts.address() as AddressInfo;
