@@ -219,6 +219,12 @@ test('names the known flaws that concern the cluster, and where they end', () =>
   expect(text(false)).toContain('; open: https://github.com/etcd-io/etcd/issues/15247');
 });
 
+test('calls a flaw open if only an older minor version has its fix', () => {
+  expect(resultText(facts('3.7.0'), '3.7.5', [])).toContain(
+    '; open: https://github.com/etcd-io/etcd/issues/22652',
+  );
+});
+
 test.each([
   ['3.7.0', '3.8.0', '3.7.5'],
   ['3.7.0', '3.7.9', '3.7.5'],

@@ -76,8 +76,7 @@ function flaws(facts: ClusterState, to: string): string[] {
   const found = isKnownRelease(to) ? flawsOf(to, facts) : [];
   if (found.length === 0) return [];
   const line = ({ id, what, source, only }: Flaw): string => {
-    const fixes = fixesOf(id);
-    const fixed = fixes.find((release) => minorOf(release) === minorOf(to)) ?? fixes[0];
+    const fixed = fixesOf(id).find((release) => lt(to, release));
     const since = fixed === undefined ? 'open' : `fixed in ${fixed}`;
     const isUnsure = only === 'auth' && facts.hasAuth !== true;
     return `  ${what}${isUnsure ? ', if authentication is on' : ''}; ${since}: ${source}`;
