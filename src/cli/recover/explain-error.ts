@@ -64,7 +64,7 @@ export async function requireLeader(target: EtcdTarget, error: EtcdError): Promi
 }
 
 const afterQuorum =
-  'Then run the command again. Deleted keys survive a restore, except one of Kubernetes or with `--mark-compacted`: then take them from an older backup with `--from FILE`.';
+  'Then run the command again. Deleted keys survive only a restore with `--bump-revision 0`. After any other, take them from an older backup with `--from FILE`.';
 
 /** Throws with the commands for the members of this cluster if its database is full, and they can be read. */
 export async function requireSpace(

@@ -96,7 +96,7 @@ test('without a leader, names the member that is down, or one that has a leader'
   const recover = () => drillHere(['recover', '--prefix', '/a/', '--endpoints', alone.address]);
   urls.push(`http://${alone.address}`, `http://${down.address}`);
   expect((await recover()).stderr).toMatch(
-    /has no leader: 2 of its 2 .* Start m2.*backup --from-survivor.* Then run the command again/,
+    /has no leader: 2 of its 2 .* Start m2.*backup --from-survivor.* Then run the command again\. Deleted keys survive only a restore with `--bump-revision 0`/,
   );
   urls[1] = `http://${other.address}`;
   expect((await recover()).stderr).toContain(`again with \`--endpoints ${urls[1]}\``);
