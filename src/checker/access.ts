@@ -37,6 +37,15 @@ export function followAttachments(initial: Iterable<KeyValue> = []): Attachments
     [...attached.keys()].filter((key) => attached.get(key) === lease);
   const addPossible = (key: string, lease: string): void =>
     void perhaps.set(key, (perhaps.get(key) ?? new Set()).add(lease));
+  const followUnknown = (request: Request): void => {
+    for (const single of singleRequests(request)) {
+      if (single.kind === 'put') addPossible(single.key, single.lease ?? none);
+      if (single.kind === 'delete')
+        for (const key of attached.keys()) if (covers(single, key)) addPossible(key, none);
+    }
+    if (request.kind === 'lease-revoke')
+      for (const key of keysOf(request.lease)) addPossible(key, none);
+  };
 
   return {
     of(lease) {
@@ -68,13 +77,7 @@ export function followAttachments(initial: Iterable<KeyValue> = []): Attachments
         if (request.kind === 'lease-revoke')
           for (const key of keysOf(request.lease)) attached.delete(key);
       } else if (outcome.status === 'unknown') {
-        for (const single of singleRequests(request)) {
-          if (single.kind === 'put') addPossible(single.key, single.lease ?? none);
-          if (single.kind === 'delete')
-            for (const key of attached.keys()) if (covers(single, key)) addPossible(key, none);
-        }
-        if (request.kind === 'lease-revoke')
-          for (const key of keysOf(request.lease)) addPossible(key, none);
+        followUnknown(request);
       }
     },
   };

@@ -128,14 +128,21 @@ function encodeNode(to: Encoder, at: number, request: TxnOp, result: TxnOpResult
   } else if (request.kind === 'delete') {
     to.words.data[at + 3] = result?.kind === 'delete' ? result.deleted : -1;
     encodePrevious(to, at, request, result?.kind === 'delete' ? (result.prev ?? []) : undefined);
-  } else {
-    const { revision = 0, limit = 0 } = request;
-    to.words.data[at + 3] = revision > 0 ? askedRevision(to, revision) : 0;
-    to.words.data[at + 4] = clamped(limit);
-    to.words.data[at + 6] = formOf(request);
-    const found = result?.kind === 'range' ? encodeFound(to, result.kvs, result.count) : -1;
-    to.words.data[at + 5] = found;
-  }
+  } else encodeRange(to, at, request, result);
+}
+
+function encodeRange(
+  to: Encoder,
+  at: number,
+  request: RangeRequest,
+  result: TxnOpResult | undefined,
+) {
+  const { revision = 0, limit = 0 } = request;
+  to.words.data[at + 3] = revision > 0 ? askedRevision(to, revision) : 0;
+  to.words.data[at + 4] = clamped(limit);
+  to.words.data[at + 6] = formOf(request);
+  const found = result?.kind === 'range' ? encodeFound(to, result.kvs, result.count) : -1;
+  to.words.data[at + 5] = found;
 }
 
 function encodePrevious(

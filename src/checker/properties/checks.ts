@@ -1,7 +1,4 @@
-import type { Followers, MemberRestart, Suspension } from '../input.ts';
-import type { Judgement } from '../judgement.ts';
 import type { PropertyName } from '../result.ts';
-import type { ByRevision } from '../revision/by-revision.ts';
 import { checkCompaction } from './compaction.ts';
 import { checkLeases } from './lease/leases.ts';
 import { checkRevisionIntegrity } from './revision-integrity.ts';
@@ -11,29 +8,7 @@ import { checkWatches } from './watch/watches.ts';
 import { opStatus } from '../columns/columns.ts';
 import { openUnknowns } from '../revision/credit.ts';
 import { boundsOthers } from '../revision/floors.ts';
-
-/** What a property is judged from, once the revisions are replayed. */
-export interface Known {
-  readonly judgement: Judgement;
-  readonly byRevision: ByRevision;
-  readonly restarts: readonly MemberRestart[];
-  /** As in `JudgeOptions`. */
-  readonly watchedToEnd: readonly string[];
-  readonly openUntilMs: Readonly<Record<string, number>>;
-  readonly followers: readonly Followers[];
-  readonly suspensions: readonly Suspension[];
-  /** Per revision: from when on it may be compacted, and the values that it replaced gone. */
-  readonly compactedMs: Float64Array;
-}
-
-/** What a check covered; findings go to `judgement.findings`. */
-export interface Outcome {
-  readonly counts: Readonly<Record<string, number>>;
-  /** Why nothing in this history could have broken the promise. */
-  readonly notExercised?: string;
-  /** Why there may be violations that were not found. */
-  readonly unknown?: string;
-}
+import type { Known, Outcome } from './known.ts';
 
 /** One check may judge several properties that share a pass. */
 export type Check = (known: Known) => Partial<Record<PropertyName, Outcome>>;

@@ -1,7 +1,7 @@
 import { askedInEtcd, opKind, opStatus, pastRevision, type Columns } from '../columns/columns.ts';
 import { describeResult } from '../describe.ts';
 import { type Judgement, tell } from '../judgement.ts';
-import type { Known, Outcome } from './checks.ts';
+import type { Known, Outcome } from './known.ts';
 
 /**
  * After a compaction of revision c was acknowledged, or a read below c was refused, no later read below

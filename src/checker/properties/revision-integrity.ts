@@ -18,7 +18,7 @@ import { mayWrite } from '../revision/writers.ts';
 import { keyspaceModel, type Keyspace } from '../search/keyspace.ts';
 import { partitionOf } from '../search/partition.ts';
 import { judgePartitions } from '../search/search.ts';
-import type { Known, Outcome } from './checks.ts';
+import type { Known, Outcome } from './known.ts';
 import { checkInnerRevisions } from './inner-revisions.ts';
 
 /**

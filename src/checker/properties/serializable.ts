@@ -3,7 +3,7 @@ import { describe, explainOrder, describeResult } from '../describe.ts';
 import { type Judgement, tell } from '../judgement.ts';
 import { findFloors } from '../revision/floors.ts';
 import { readsSnapshot } from '../revision/slots.ts';
-import type { Known, Outcome } from './checks.ts';
+import type { Known, Outcome } from './known.ts';
 
 /** Finds reads from the future; the replay has already compared the contents of all others. */
 export function checkSnapshots({ judgement, byRevision }: Known): {

@@ -10,7 +10,7 @@ import {
 import { reportDisagreement, isUnexplained, reportHole, reportUncaused } from './disagreements.ts';
 import { bindByEvidence } from './evidence.ts';
 import { execute, revokeLease } from './execute.ts';
-import { fillHoles, type Filling, type HoleSearch } from './holes.ts';
+import { fillHoles, type HoleSearch } from './holes.ts';
 import { checkAnswersFit, checkRealTime } from './real-time.ts';
 import {
   beginRevision,
@@ -22,18 +22,7 @@ import {
 } from './replay.ts';
 import { bucketReaders } from './slots.ts';
 import { likeliestGroup } from './watch-log.ts';
-
-/** The replayed state and log, for the properties that need them. */
-export interface ByRevision {
-  readonly replay: Replay;
-  /** The log is known up to this revision: the last one before a hole that cannot be explained. */
-  readonly knownTo: number;
-  readonly unowned: readonly Unowned[];
-  readonly causes: ReadonlyMap<number, number>;
-  readonly fillings: ReadonlyMap<number, Filling>;
-  /** Why the log ends at `knownTo`, if that is not the last revision. */
-  readonly unknownBecause: string | undefined;
-}
+import type { ByRevision, Filling } from './replayed.ts';
 
 /** The reads that must agree with what fills a hole: of the current revision, of past ones too, or even serializable ones. */
 const trust = { current: 0, past: 1, all: 2 };

@@ -1,4 +1,4 @@
-import type { ByRevision } from './by-revision.ts';
+import type { ByRevision } from './replayed.ts';
 import { journalWords } from './machine.ts';
 
 /** The event log of the replay, in order of revision, up to `byRevision.knownTo`. Watches are compared with it. */

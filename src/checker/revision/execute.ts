@@ -145,7 +145,7 @@ function compareHolds(machine: Machine, columns: Columns, at: number): boolean {
 /** Leases are numbered in order of appearance; etcd compares their ids. */
 function compareLeases({ leases }: Columns, one: number, other: number): number {
   const difference = BigInt(leases[one]!) - BigInt(leases[other]!);
-  return difference === 0n ? 0 : difference < 0n ? -1 : 1;
+  return Math.sign(Number(difference));
 }
 
 /** etcd: a compare of an absent key's value fails whatever the relation; its numbers are 0. */

@@ -13,9 +13,7 @@ import { findGlimpses, fitsGlimpses, type Glimpses } from './glimpses.ts';
 import { journalWords, rollBack } from './machine.ts';
 import { beginRevision, checkReaders, makeRevision, noteWritten, type Replay } from './replay.ts';
 import { likeliestGroup } from './watch-log.ts';
-
-/** The cause of a revision that no response and no watcher shows: an operation or a lease expiry. */
-export type Filling = { readonly op: number } | { readonly lease: number };
+import type { Filling } from './replayed.ts';
 
 /** The cause of each hole or, if there is no solution, how far the best attempt got. */
 export type HoleSearch =

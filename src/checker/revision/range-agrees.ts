@@ -11,7 +11,8 @@ export function rangeAgrees(machine: Machine, columns: Columns, at: number): boo
   const limit = words[at + 4]!;
   const form = words[at + 6]!;
   const counted = (form & rangeForm.countOnly) !== 0;
-  const listed = counted ? 0 : limit > 0 ? Math.min(limit, live) : live;
+  const withinLimit = limit > 0 ? Math.min(limit, live) : live;
+  const listed = counted ? 0 : withinLimit;
   if (words[result] !== live || words[result + 1] !== listed) return false;
   if ((form & rangeForm.keysOnly) !== 0 && !withoutValues(columns, result)) return false;
   return form < rangeForm.descending

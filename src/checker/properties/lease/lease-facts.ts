@@ -1,5 +1,5 @@
 import { kvWords, opKind, opStatus, type Columns } from '../../columns/columns.ts';
-import type { Known } from '../checks.ts';
+import type { Known } from '../known.ts';
 
 /** What operations say about one lease. */
 export type LeaseFacts = ReturnType<typeof noFacts>;

@@ -4,7 +4,7 @@ import { tell } from '../../judgement.ts';
 import { report } from '../../result.ts';
 import { revokesByRevision } from '../../revision/credit.ts';
 import { entriesOf } from '../../revision/event-log.ts';
-import type { Known, Outcome } from '../checks.ts';
+import type { Known, Outcome } from '../known.ts';
 import {
   collectLeases,
   firstSeenMs,

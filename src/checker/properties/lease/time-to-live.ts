@@ -2,7 +2,7 @@ import { opKind, opStatus, kvWords } from '../../columns/columns.ts';
 import { describeResult, textOf } from '../../describe.ts';
 import { tell } from '../../judgement.ts';
 import { entriesOf } from '../../revision/event-log.ts';
-import type { Known } from '../checks.ts';
+import type { Known } from '../known.ts';
 import { type LeaseFacts, suspendedMs } from './lease-facts.ts';
 
 /** The clocks of the client and the leader may differ by this much while a lease lives. */

@@ -1,7 +1,7 @@
 import { textOf, describeResult } from '../../describe.ts';
 import { tell } from '../../judgement.ts';
 import { boundsOthers } from '../../revision/floors.ts';
-import type { Known, Outcome } from '../checks.ts';
+import type { Known, Outcome } from '../known.ts';
 
 /**
  * Advisory: an event of revision r was received, then an operation that was invoked later returned

@@ -205,12 +205,10 @@ function reportMissing(pass: StreamPass, entry: number, revision: number, lastMs
   const missing = entryAt(replay, entry, revision);
   // Otherwise, only a progress notification says that it was due.
   const wasDue = revision <= Math.max(pass.highest, pass.overdue);
-  const kindOf = (usual: MissingKind): MissingKind =>
-    !wasDue
-      ? 'bookmark-ahead'
-      : isCompactedStart(pass, missing, lastMs)
-        ? 'compacted-deletion-missing'
-        : usual;
+  const kindOf = (usual: MissingKind): MissingKind => {
+    if (!wasDue) return 'bookmark-ahead';
+    return isCompactedStart(pass, missing, lastMs) ? 'compacted-deletion-missing' : usual;
+  };
   tellMissing(pass, missing, 'watch.reliable', kindOf('event-missing'), lastMs);
   if (pass.stream.askedRevision !== 0 && revision < pass.first)
     tellMissing(pass, missing, 'watch.resumable', kindOf('start-missing'), lastMs);

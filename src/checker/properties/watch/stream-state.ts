@@ -1,5 +1,5 @@
 import type { Stream } from '../../columns/columns.ts';
-import type { Known } from '../checks.ts';
+import type { Known } from '../known.ts';
 
 /** What could have broken each guarantee, over all watches. */
 export const noCases = () => ({

@@ -1,7 +1,7 @@
 import { ownWatchPrefix } from '../../../record/history/whole-range.ts';
 import { spendTime } from '../../budget.ts';
 import { recordKind, type Columns } from '../../columns/columns.ts';
-import type { Known, Outcome } from '../checks.ts';
+import type { Known, Outcome } from '../known.ts';
 import { judgeEvent, findMissing, findMissingAt } from './event.ts';
 import { explainQuiet, overdueRevision } from './quiet-watches.ts';
 import { startOf, type StreamPass, type WatchCases, noCases, startPass } from './stream-state.ts';
