@@ -3,7 +3,7 @@ import { createServer } from 'node:http2';
 import type { AddressInfo } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
 import { hasOtherHistory } from '../../src/backup/take/other-history.ts';
-import type { Taken } from '../../src/backup/take/rotate.ts';
+import type { Taken } from '../../src/backup/take/manifest.ts';
 import { requireNewest } from '../../src/gameday/choose-backup.ts';
 import { goldenSnapshot, temporaryFolder, written } from '../fixtures/snapshots.ts';
 

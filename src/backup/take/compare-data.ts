@@ -81,9 +81,10 @@ type Backup = Pick<SnapshotSummary, 'revision' | 'keys' | 'authEnabled' | 'users
 
 async function compareMembers(
   source: EtcdClient,
-  { revision, authEnabled, users, roles }: Backup,
+  backup: Backup,
   cluster: FoundCluster | string,
 ): Promise<DataComparison> {
+  const { revision, authEnabled } = backup;
   const cannot = (reason: string) => ({ same: [], different: [], notCompared: [reason] });
   if (typeof cluster === 'string') return cannot(cluster);
   const { members, missing, behind } = cluster;
@@ -139,15 +140,22 @@ async function compareMembers(
       ...results.flatMap(({ name, reason }) => (reason === undefined ? [] : `${name} (${reason})`)),
       ...missing.map(({ info, silence }) => `${info.name || info.id} (${whyMissing(silence)})`),
     ],
-    ...(others.length > 0 &&
-      users + roles > 0 && {
-        neverCompared: listed([
-          'passwords',
-          users > mostUsers ? 'roles' : 'unused roles',
-          ...(authEnabled ? ['whether the other members have authentication on'] : []),
-        ]),
-      }),
+    ...(others.length > 0 && neverCompared(backup)),
   };
+}
+
+function neverCompared({
+  authEnabled,
+  users,
+  roles,
+}: Backup): Pick<DataComparison, 'neverCompared'> {
+  if (users + roles === 0) return {};
+  const parts = [
+    'passwords',
+    users > mostUsers ? 'roles' : 'unused roles',
+    ...(authEnabled ? ['whether the other members have authentication on'] : []),
+  ];
+  return { neverCompared: listed(parts) };
 }
 
 /** A string is why it did not count. */
@@ -233,7 +241,8 @@ async function driftsOf(own: FoundMember, others: readonly FoundMember[]) {
   const [after] = await readRevisions([own]);
   return theirs.map((revision) => {
     if (before === undefined || revision === undefined || after === undefined) return undefined;
-    return revision < before ? 'behind' : revision > after ? 'ahead' : 'none';
+    if (revision < before) return 'behind';
+    return revision > after ? 'ahead' : 'none';
   });
 }
 

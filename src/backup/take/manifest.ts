@@ -74,3 +74,9 @@ export async function readManifest(backup: string): Promise<Manifest | undefined
   const wrong = describeIssue(issue, 'manifest', () => Object.keys(manifestSchema.shape), input);
   throw new DrillError(`${path} is not a manifest of a backup: ${wrong}. ${remedy}`);
 }
+
+/** A backup with its manifest. */
+export interface Taken {
+  readonly path: string;
+  readonly manifest: Manifest;
+}

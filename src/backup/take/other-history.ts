@@ -8,7 +8,7 @@ import { recordOf, storedOf } from '../compare/key-record.ts';
 import type { StoredKeyValue } from '../snapshot/key-value.ts';
 import { liveKeys, revisions } from '../snapshot/revisions.ts';
 import { openSnapshotFile, type SnapshotFile } from '../snapshot/snapshot-file.ts';
-import type { Taken } from './rotate.ts';
+import type { Taken } from './manifest.ts';
 import { writeIn } from './same-origin.ts';
 
 /** Of the backup, with values, and of the cluster, without. */

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { codeOf, DrillError, type ExitCode, explained, messageOf } from '../../lib/errors.ts';
 import { amount, count } from '../../lib/format.ts';
 import { openSnapshot } from '../snapshot/open-snapshot.ts';
-import { isWhole, manifestPath, readManifest, type Manifest } from './manifest.ts';
+import { isWhole, manifestPath, readManifest, type Manifest, type Taken } from './manifest.ts';
 import { hasSameOrigin } from './same-origin.ts';
 
 /** A backup is removed if neither rule keeps it; without any rule, none is removed. */
@@ -14,15 +14,10 @@ export interface Retention {
   readonly last?: number;
 }
 
-export interface KeptBackup {
-  readonly path: string;
-  readonly manifest: Manifest;
+export interface KeptBackup extends Taken {
   /** The file exists, and has the size in the manifest. */
   readonly isComplete: boolean;
 }
-
-/** The backup that was just written and verified. */
-export type Taken = Pick<KeptBackup, 'path' | 'manifest'>;
 
 /**
  * Returns the backups that no rule keeps. Never the one just taken, because only that one is known to

@@ -5,8 +5,7 @@ import { fingerprint, FingerprintSet } from '../snapshot/fingerprints.ts';
 import type { StoredKeyValue } from '../snapshot/key-value.ts';
 import { liveKeys, revisions } from '../snapshot/revisions.ts';
 import { openSnapshotFile, type SnapshotFile } from '../snapshot/snapshot-file.ts';
-import type { Manifest } from './manifest.ts';
-import type { Taken } from './rotate.ts';
+import type { Manifest, Taken } from './manifest.ts';
 
 /** Writes that are looked up in each older backup, which is too large to read after every new one. */
 const comparedWrites = 100;

@@ -48,7 +48,6 @@ export async function takeFromAny(
     : votersFirst(clients, members).map((client) => ({ client }));
   const refused: Silence[] = [];
   const doubtful: EtcdClient[] = [];
-  let code: DrillError['code'] = exitCode.couldNotRun;
   /** One that lacks a lease is kept only until another member has served a snapshot. */
   let latest: Backup | undefined;
   const rejected = (): string[] =>
@@ -70,8 +69,7 @@ export async function takeFromAny(
         notNewer,
         rejectedMembers: rejected(),
       });
-      if (latest && latest.path !== backup.path)
-        for (const path of [latest.path, manifestPath(latest.path)]) await rm(path);
+      await removeReplaced(latest, backup);
       latest = backup;
       if (!backup.orphanedKeys || later.length === 0) return served(backup);
       throw new DrillError('Its snapshot lacks the lease of a key.', exitCode.violated);
@@ -80,12 +78,25 @@ export async function takeFromAny(
       if (error instanceof NotWritten) throw error;
       if (savesRejected && isOfData(error)) doubtful.push(source);
       else if (sources.length === 1 && error instanceof DrillError) throw error;
-      if (error instanceof DrillError && error.code === exitCode.violated) code = error.code;
       refused.push({ target: source.target, error });
       onRefused(reasonOf({ target: source.target, error }));
     }
   }
   if (latest) return served(latest);
+  throw await noGoodSnapshot(refused, doubtful, request, isSurvivor);
+}
+
+async function removeReplaced(earlier: Backup | undefined, backup: Backup): Promise<void> {
+  if (earlier === undefined || earlier.path === backup.path) return;
+  for (const path of [earlier.path, manifestPath(earlier.path)]) await rm(path);
+}
+
+async function noGoodSnapshot(
+  refused: readonly Silence[],
+  doubtful: readonly EtcdClient[],
+  request: Parameters<typeof saveRejected>[1],
+  isSurvivor: boolean,
+): Promise<DrillError> {
   const outcome =
     doubtful.length > 0
       ? await savedLines(doubtful, request)
@@ -93,7 +104,9 @@ export async function takeFromAny(
   const reasons = refused.map((each) => `  ${reasonOf(each)}`);
   const message = ['No member served a good snapshot:', ...reasons, ...outcome].join('\n');
   const [advice] = refused.flatMap((each) => adviceFor(each, isSurvivor) ?? []);
-  throw new DrillError(advice === undefined ? message : `${message} ${advice}`, code);
+  const isViolated = refused.some(({ error }) => isViolation(error));
+  const code = isViolated ? exitCode.violated : exitCode.couldNotRun;
+  return new DrillError(advice === undefined ? message : `${message} ${advice}`, code);
 }
 
 async function savedLines(
@@ -134,8 +147,10 @@ export function votersFirst<T extends Pick<EtcdClient, 'target'>>(
   return clients.toSorted((a, b) => Number(isLearner(a)) - Number(isLearner(b)));
 }
 
-const isOfData = (error: unknown): boolean =>
-  error instanceof DrillError && error.code === exitCode.violated && !(error instanceof MemberLags);
+const isViolation = (error: unknown): boolean =>
+  error instanceof DrillError && error.code === exitCode.violated;
+
+const isOfData = (error: unknown): boolean => isViolation(error) && !(error instanceof MemberLags);
 
 const cutOff =
   'The connection ended early: name the address of a member itself if a load balancer or a proxy is in between, and check that the member still runs.';
