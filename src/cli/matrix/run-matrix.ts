@@ -18,10 +18,10 @@ import { createReporters } from '../../report/formats/create.ts';
 import { judgeAccepted } from '../../report/matrix/accepted.ts';
 import { needsMoreRuns } from '../../report/matrix/comparison-text.ts';
 import { comparisonOf } from '../../report/matrix/comparison.ts';
-import { isSettled, matrixOf } from '../../report/matrix/matrix.ts';
+import { isSettled, type Matrix, matrixOf } from '../../report/matrix/matrix.ts';
 import { endedWell } from '../../report/matrix/run-status.ts';
 import { refuseComparison } from '../../report/matrix/earlier-results.ts';
-import { isFinished, readRuns } from '../../report/matrix/results.ts';
+import { isFinished, readRuns, type RunResult } from '../../report/matrix/results.ts';
 import { writeMatrix } from '../../report/matrix/write.ts';
 import { acceptedBugs } from '../accepted-bugs.ts';
 import { readFlags } from '../flags.ts';
@@ -46,37 +46,31 @@ import { type PlannedRun, plannedRuns, readShard } from './planned-runs.ts';
 import { clustersOn } from './clusters-on.ts';
 import { matrixProgress } from './progress.ts';
 
+interface Compared {
+  readonly baseline: string;
+  readonly candidate: string;
+}
+
+/** What the command was asked to do. */
+interface Command {
+  readonly flags: RunFlags;
+  readonly settled: SettledRun;
+  readonly compared: Compared | undefined;
+}
+
 /** Performs all planned runs, each in a separate process, and merges their results. */
 export async function runMatrix(
   flags: RunFlags,
   settled: SettledRun,
-  compared?: { readonly baseline: string; readonly candidate: string },
+  compared?: Compared,
 ): Promise<number> {
-  const { shard, shards } = readShard(flags.shard);
-  const before = flags.resume === undefined ? undefined : resumable(flags.resume);
-  if (flags.resume !== undefined && !compared)
-    refuseComparison(flags.resume, 'Resume it with `drill compare`.');
-  const seed = before?.seed ?? settled.seed;
-  const planned = plannedRuns({ ...settled, seed }, flags.repeat ?? 1, shards);
-  const accepted = flags.accepted === undefined ? undefined : acceptedBugs(flags.accepted);
-  const { bugs } = judgeAccepted({ accepted });
-  const earlier = flags.resume === undefined ? [] : await readRuns([flags.resume]);
-  const done = earlier.filter(isFinished);
-  refuseOtherFlags(settled.cells, done, flags);
-  const digests = await cellDigests(settled.cells, flags);
-  if (before) refuseChanged(before, done, digests);
-  if (before) await refuseEditedScenario(settled.cells, done);
-  if (before && compared) refuseOtherSide(before, settled.cells);
-  const bySeed = Map.groupBy(earlier, ({ cell, json }) => `${cell} ${json.seed}`);
-  const own = planned.filter((run) => run.shard === shard);
-  const queue = own.filter(
-    (run) => !isSettled(bySeed.get(`${run.settled.id} ${run.seed}`) ?? [], bugs),
-  );
+  const command = { flags, settled, compared };
+  const work = await findWork(command);
+  const { shard, shards, seed, planned, own, queue, done, digests, isResumed } = work;
   if (flags.list)
-    return listPlan(flags.shard === undefined && !before ? planned : queue, flags.json);
+    return listPlan(flags.shard === undefined && !isResumed ? planned : queue, flags.json);
   checkFlags(flags);
-  const context = { screen, environment: process.env, verbose: flags.verbose };
-  createReporters(flags.reporter, context); // rejects unknown names before the start
+  createReporters(flags.reporter, contextOf(flags)); // rejects unknown names before the start
   await refuseRetagged(settled.cells, done, async (cell) => {
     const env = envOf(flags.engine[0]);
     return (await prepareEngine(env, flags, printSteps(process.stderr), [cell])).images[0]?.images;
@@ -98,16 +92,72 @@ export async function runMatrix(
     );
     return exitCode.held;
   }
+  const interrupt = interruptSignal({
+    doing: 'reverting faults and removing the clusters',
+    left: 'the runs end by themselves; `drill clean` removes what is left',
+  });
+  const hosts = await hostsFor(command, queue, folder, interrupt);
+  const skipped = await performRuns(command, work, hosts, { folder, interrupt });
+  const runs = await readRuns([folder]);
+  const matrix = judgeRuns(command, work, {
+    whole,
+    runs,
+    skipped,
+    isInterrupted: interrupt.aborted,
+  });
+  // The merged result of all shards has the annotations.
+  const reporters = flags.reporter.filter((name) => shards === 1 || name !== 'github');
+  await writeMatrix(matrix, folder, reporters, contextOf(flags));
+  if (interrupt.aborted || (matrix.comparison && needsMoreRuns(matrix.comparison)))
+    process.stdout.write(
+      `\nTo continue, run the same command with \`--resume ${quoted(fromHere(folder))}\`${interrupt.aborted ? '' : ' and more `--runs`'}.\n`,
+    );
+  return matrix.exitCode;
+}
+
+const contextOf = ({ verbose }: RunFlags) => ({ screen, environment: process.env, verbose });
+
+type Work = Awaited<ReturnType<typeof findWork>>;
+
+/** The runs of all shards (`planned`), of this one (`own`), and those of them that have no result yet (`queue`). */
+async function findWork({ flags, settled, compared }: Command) {
+  const { shard, shards } = readShard(flags.shard);
+  const before = flags.resume === undefined ? undefined : resumable(flags.resume);
+  if (flags.resume !== undefined && !compared)
+    refuseComparison(flags.resume, 'Resume it with `drill compare`.');
+  const seed = before?.seed ?? settled.seed;
+  const planned = plannedRuns({ ...settled, seed }, flags.repeat ?? 1, shards);
+  const accepted = flags.accepted === undefined ? undefined : acceptedBugs(flags.accepted);
+  const { bugs } = judgeAccepted({ accepted });
+  const earlier = flags.resume === undefined ? [] : await readRuns([flags.resume]);
+  const done = earlier.filter(isFinished);
+  refuseOtherFlags(settled.cells, done, flags);
+  const digests = await cellDigests(settled.cells, flags);
+  if (before) refuseChanged(before, done, digests);
+  if (before) await refuseEditedScenario(settled.cells, done);
+  if (before && compared) refuseOtherSide(before, settled.cells);
+  const bySeed = Map.groupBy(earlier, ({ cell, json }) => `${cell} ${json.seed}`);
+  const own = planned.filter((run) => run.shard === shard);
+  const queue = own.filter(
+    (run) => !isSettled(bySeed.get(`${run.settled.id} ${run.seed}`) ?? [], bugs),
+  );
+  const isResumed = before !== undefined;
+  return { shard, shards, seed, planned, own, queue, done, digests, accepted, bugs, isResumed };
+}
+
+/** Prepares the Docker hosts, and records a failure for each run that cannot start. */
+async function hostsFor(
+  { flags, settled, compared }: Command,
+  queue: readonly PlannedRun[],
+  folder: string,
+  interrupt: AbortSignal,
+): Promise<Hosts> {
   // With its own cell and seed, so that a later run replaces the record.
   const fail = (run: PlannedRun, error: unknown, more: readonly string[] = []) =>
     reportFailure(
       readFlags('run', runFlags, [...wordsOf(run, flags, { folder, settled }), ...more]),
       error,
     );
-  const interrupt = interruptSignal({
-    doing: 'reverting faults and removing the clusters',
-    left: 'the runs end by themselves; `drill clean` removes what is left',
-  });
   const prepared = unlessAborted(prepareHosts(flags, queue), interrupt);
   const { places, failures } = await prepared.catch(async (error: unknown) => {
     const annotation = flags.reporter.includes('github') ? ['--reporter', 'github'] : [];
@@ -117,13 +167,22 @@ export async function runMatrix(
     throw error;
   });
   for (const [run, error] of failures) {
-    queue.splice(queue.indexOf(run), 1);
     await fail(run, error);
     // There is nothing to compare with.
     if (compared) throw error;
   }
+  return { places, failures };
+}
 
-  const progress = matrixProgress(context, {
+/** Returns the runs that `--bail` skipped. */
+async function performRuns(
+  { flags, settled }: Command,
+  { queue: open, bugs }: Work,
+  { places, failures }: Hosts,
+  { folder, interrupt }: { readonly folder: string; readonly interrupt: AbortSignal },
+): Promise<PlannedRun[]> {
+  const queue = open.filter((run) => !failures.has(run));
+  const progress = matrixProgress(contextOf(flags), {
     ids: queue.map((run) => run.settled.id),
     lanes: places.length,
   });
@@ -142,9 +201,23 @@ export async function runMatrix(
   if (flags.bail && failures.size > 0) skipped.push(...queue.splice(0));
   await Promise.all(places.map(work));
   progress.end();
+  return skipped;
+}
 
-  const runs = await readRuns([folder]);
-  const matrix = matrixOf({
+interface Performed {
+  /** With the runs of earlier commands in the same folder. */
+  readonly whole: Plan;
+  readonly runs: readonly RunResult[];
+  readonly skipped: readonly PlannedRun[];
+  readonly isInterrupted: boolean;
+}
+
+function judgeRuns(
+  { flags, compared }: Command,
+  { shards, seed, own, accepted }: Work,
+  { whole, runs, skipped, isInterrupted }: Performed,
+): Matrix {
+  return matrixOf({
     // A resumed command may name only some of the runs. A comparison tells itself if there are too few.
     planned:
       shards > 1 || skipped.length > 0 || compared
@@ -155,21 +228,13 @@ export async function runMatrix(
     comparison: compared && comparisonOf(runs, compared.baseline, compared.candidate),
     // Another shard may need the rest.
     isWhole: shards === 1 && skipped.length === 0,
-    isInterrupted: interrupt.aborted,
+    isInterrupted,
     notices: [
       skipped.length > 0 && `Not started (\`--bail\`): ${amount(skipped.length, 'run')}.`,
       (flags.seed ?? seed) !== seed &&
         `\`--seed ${flags.seed}\` has no effect: \`--resume\` keeps the seed ${seed}.`,
     ].filter((notice) => notice !== false),
   });
-  // The merged result of all shards has the annotations.
-  const reporters = flags.reporter.filter((name) => shards === 1 || name !== 'github');
-  await writeMatrix(matrix, folder, reporters, context);
-  if (interrupt.aborted || (matrix.comparison && needsMoreRuns(matrix.comparison)))
-    process.stdout.write(
-      `\nTo continue, run the same command with \`--resume ${quoted(fromHere(folder))}\`${interrupt.aborted ? '' : ' and more `--runs`'}.\n`,
-    );
-  return matrix.exitCode;
 }
 
 function checkFlags({ json, keep, subnet, workers = 1, engine }: RunFlags): void {
