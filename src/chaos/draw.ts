@@ -122,8 +122,9 @@ function drawAction(
   const chosen = pick(random, undefined, ...settings);
   const follower = `follower ${1 + random.integer(Math.max(1, members - 1))}`;
   const anyone = [...(on === 'follower' ? [] : ['leader']), ...(before ? ['same', 'same'] : [])];
+  const drawStart = (after: Action) => (known ? drawMoment(random, after) : anyTime(random));
   return {
-    at: before === undefined ? 'recovery' : known ? drawMoment(random, before) : anyTime(random),
+    at: before === undefined ? 'recovery' : drawStart(before),
     do: name,
     ...(on !== 'none' && { on: pick(random, follower, ...anyone) }),
     ...(!isMomentary && { for: pick(random, '500ms', '1s', '2s', '4s', '8s') }),
@@ -148,15 +149,11 @@ function fits(next: Action, group: Sequence, { members, random }: Draw): boolean
   const use = repertoire[next.do];
   const before = group.at(-1);
   if (use === undefined || before === undefined) return use !== undefined;
-  const last = repertoire[before.do];
-  if (next.on === 'same' && last?.alone === 'membership') return false;
+  if (clashesWithMembership(next, before, group)) return false;
   // The action before it is over then; those before that may still be active.
   const active = next.at === 'revert' ? group.slice(0, -1) : group;
   const uses = active.map((each) => repertoire[each.do]);
   if (use.alone && uses.some((each) => each?.alone === use.alone)) return false;
-  // etcd changes its members only while all are connected, and drill removes only those that it has added.
-  if (use.alone === 'membership' && group.some(({ do: name }) => disturbsMembership(name)))
-    return false;
   const own = next.on === 'same' ? lastMembersActions(group) : [];
   if (use.stopsProcess && own.some(({ do: name }) => repertoire[name]?.needsProcess)) return false;
   const down = own.filter((each) => active.includes(each) && repertoire[each.do]?.stopsProcess);
@@ -169,6 +166,14 @@ function fits(next: Action, group: Sequence, { members, random }: Draw): boolean
   return away + 1 <= Math.floor((members - 1) / 2) || random.integer(riskIn) === 0;
 }
 
+/** etcd changes its members only while all are connected, and drill removes only those that it has added. */
+function clashesWithMembership(next: Action, before: Action, group: Sequence): boolean {
+  if (next.on === 'same' && changesMembers(before.do)) return true;
+  return changesMembers(next.do) && group.some(({ do: name }) => disturbsMembership(name));
+}
+
+const changesMembers = (name: string): boolean => repertoire[name]?.alone === 'membership';
+
 /** The last action, and those before it on the same member. */
 const lastMembersActions = (group: Sequence): Sequence =>
   group.slice(group.findLastIndex(({ on }) => on !== 'same'));
@@ -176,4 +181,4 @@ const lastMembersActions = (group: Sequence): Sequence =>
 const isAnsweredLate = (name: string): boolean => ['defragment', 'snapshot'].includes(name);
 
 const disturbsMembership = (name: string): boolean =>
-  repertoire[name]?.alone === 'membership' || repertoire[name]?.takesMember === true;
+  changesMembers(name) || repertoire[name]?.takesMember === true;

@@ -81,5 +81,6 @@ function summaryOf(sequence: Sequence): string {
 function describe({ do: name, on }: Action): string {
   const what = name.replaceAll('-', ' ');
   if (on === undefined) return what;
-  return `${what} on ${on === 'same' ? 'the same member' : on === 'leader' ? 'the leader' : on}`;
+  if (on === 'same') return `${what} on the same member`;
+  return `${what} on ${on === 'leader' ? 'the leader' : on}`;
 }

@@ -187,11 +187,11 @@ function filesGiven({ cacert: ca, cert, key }: AccessFlags): ClusterFile['tls'] 
 
 function describe(members: readonly SurveyedMember[]): string[] {
   const [first] = members;
-  const rows = members.map(({ name, info, status, target, runsAs }) => [
-    `${name}${status.leader === info.id ? ' (leader)' : info.isLearner ? ' (learner)' : ''}`,
-    target.address,
-    `etcd ${status.version}`,
-    runsAs,
+  const rows = members.map((member) => [
+    nameWithRole(member),
+    member.target.address,
+    `etcd ${member.status.version}`,
+    member.runsAs,
   ]);
   const widths = [0, 1, 2].map((column) =>
     Math.max(...rows.map((row) => row[column]?.length ?? 0)),
@@ -233,3 +233,8 @@ function possible(members: readonly SurveyedMember[], drills: readonly string[])
 }
 
 const print = (lines: readonly string[]): void => say(...lines.map(visible));
+
+function nameWithRole({ name, info, status }: SurveyedMember): string {
+  if (status.leader === info.id) return `${name} (leader)`;
+  return info.isLearner ? `${name} (learner)` : name;
+}

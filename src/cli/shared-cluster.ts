@@ -146,11 +146,8 @@ export function specOf(members: readonly SurveyedMember[]): ClusterSpec {
   const preVotes = voters
     .flatMap(({ invocation }) => (invocation ? [settingOf(invocation, 'pre-vote')] : []))
     .map((value) => value && isSwitchedOn(value));
-  const preVote = preVotes.includes(false)
-    ? false
-    : preVotes.every(Boolean)
-      ? preVotes[0]
-      : undefined;
+  const ofAll = preVotes.every(Boolean) ? preVotes[0] : undefined;
+  const preVote = preVotes.includes(false) ? false : ofAll;
   return parseClusterSpec({
     members: voters.length,
     ...(typeof preVote === 'boolean' && { preVote }),

@@ -105,3 +105,9 @@ export const visible = (text: string): string =>
   });
 
 const unseen = /[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}\uFFFE\uFFFF]/gu;
+
+/** `+3`, `−3`, `0`. */
+export function signed(value: number): string {
+  if (value > 0) return `+${value}`;
+  return value < 0 ? `−${-value}` : `${value}`;
+}

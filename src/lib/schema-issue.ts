@@ -31,9 +31,8 @@ export function describeIssue(
 const listOf = (fields: readonly string[]): string =>
   fields.length > 0 ? `, only ${fields.join(', ')}` : '';
 
-const shown = (value: unknown): string =>
-  typeof value === 'function'
-    ? `the function \`${value.name}\``
-    : typeof value === 'bigint'
-      ? `${value}n`
-      : (JSON.stringify(value) ?? String(value));
+function shown(value: unknown): string {
+  if (typeof value === 'function') return `the function \`${value.name}\``;
+  if (typeof value === 'bigint') return `${value}n`;
+  return JSON.stringify(value) ?? String(value);
+}

@@ -17,7 +17,7 @@ import { unrecorded, withholdWrites } from './record-direct-writes.ts';
 import { recordAdmin } from './record-admin.ts';
 import type { Stage, StageWatch } from './stage.ts';
 import { stepsOf } from './step.ts';
-import type { TimelineContext } from './timeline.ts';
+import type { TimelineContext } from './timeline-context.ts';
 import type { Operation, Request } from '../record/history/operation.ts';
 import { sleep } from '../lib/wait.ts';
 

@@ -1,53 +1,29 @@
 import { setTimeout } from 'node:timers/promises';
 import type { Cluster } from '../cluster/cluster.ts';
-import type { EtcdImage } from '../docker/engine.ts';
 import { allSettled } from '../lib/all-settled.ts';
 import { messageOf } from '../lib/errors.ts';
 import { processorShare } from '../load/send-at-pace.ts';
 import { loadSpec, hasWrites } from '../load/spec.ts';
 import { guestLoad } from './begin-shared.ts';
-import { type Cell, settled } from './cells.ts';
+import { settled } from './cells.ts';
 import { checksOf } from './judge.ts';
-import type { Kubernetes } from './kubernetes.ts';
-import type { Scenario } from './scenario.ts';
 import { fromScenario, ScenarioError } from './scenario-error.ts';
 import { startClients } from './clients.ts';
 import { createStage } from './create-stage.ts';
 import type { TimelineEnd } from './outcome.ts';
-import type { Recorder } from './recorder.ts';
 import { awaitSteadyState } from './steady-state.ts';
 import { startPowerCuts, type PowerCuts } from './power-cuts.ts';
-import type { UndoStack } from '../lib/undo-stack.ts';
 import type { LoadCounts } from '../load/load.ts';
 import { missingAwait, textOf, thrownAt } from './scenario-place.ts';
 import { requireOwnPrefix } from './own-keys.ts';
 import { recordDirectWrites } from './record-direct-writes.ts';
 import { recordFailure, requireEnded } from './step.ts';
+import type { TimelineContext } from './timeline-context.ts';
 
 /** The last step before those of the scenario. */
 export const steadyStep = 'Wait for a steady state';
 /** The first one after them. */
 export const finalStep = 'Check the final state';
-
-export interface TimelineContext {
-  readonly cell: Cell & { readonly scenario: Scenario };
-  readonly seed: number;
-  /** Of the run. */
-  readonly folder: string;
-  readonly cluster: Cluster;
-  readonly electionMs: number;
-  /** Only with `--kubernetes`. */
-  readonly kubernetes?: Kubernetes;
-  /** All versions that the run uses. */
-  readonly images: readonly EtcdImage[];
-  readonly recorder: Recorder;
-  readonly undo: UndoStack;
-  readonly signal: AbortSignal;
-  /** The load runs on after the drill until it has sent this many operations. */
-  readonly operations: number;
-  /** Called with the title of each step, for the message of a timeout. */
-  readonly onStep: (title: string) => void;
-}
 
 /**
  * Starts the load, waits for a steady state, runs the drill's own timeline, and records the final state
@@ -57,11 +33,8 @@ export interface TimelineContext {
 export async function performTimeline(context: TimelineContext): Promise<TimelineEnd> {
   const { cell, seed, recorder, undo, signal } = context;
   const { cluster, forgotten } = trackFaults(context.cluster, cell.source);
-  const usual = loadSpec(settled(cell.scenario.definition.load ?? {}, cell));
   const { kubernetes } = context;
-  // API servers compact etcd themselves.
-  const own = kubernetes ? { ...usual, compaction: false as const } : usual;
-  const spec = cluster.isShared ? guestLoad(usual) : own;
+  const spec = loadOf(context);
   const hasOthers = cluster.isShared || kubernetes !== undefined;
   if (hasOthers) requireOwnPrefix(spec);
   const clients = await startClients(cluster, spec, seed, recorder, undo, hasOthers);
@@ -70,10 +43,7 @@ export async function performTimeline(context: TimelineContext): Promise<Timelin
     recorder.write({ type: 'warning', t: recorder.nowMs(), message });
 
   const progress = hasWrites(spec) ? clients.progress : undefined;
-  // Writes show at once that a new cluster has a leader. Otherwise a lost one shows within two election timeouts.
-  // Drills of disks compare with this time, so they need more of it.
-  const hasDisks = cluster.members.some(({ disk }) => disk !== undefined);
-  const steadyMs = progress && !hasOthers && !hasDisks ? 1000 : 2000;
+  const steadyMs = steadyTimeMs(cluster, progress !== undefined && !hasOthers);
   let end: TimelineEnd = { kind: 'done' };
   let cuts: PowerCuts | undefined;
   // A writer that the scenario has not stopped goes on during the final read.
@@ -136,6 +106,22 @@ export async function performTimeline(context: TimelineContext): Promise<Timelin
     else warn(messageOf(error));
   }
   return end;
+}
+
+function loadOf({ cell, cluster, kubernetes }: TimelineContext) {
+  const usual = loadSpec(settled(cell.scenario.definition.load ?? {}, cell));
+  if (cluster.isShared) return guestLoad(usual);
+  // API servers compact etcd themselves.
+  return kubernetes ? { ...usual, compaction: false as const } : usual;
+}
+
+/**
+ * Writes show at once that a new cluster has a leader. Otherwise a lost one shows within two election timeouts.
+ * Drills of disks compare with this time, so they need more of it.
+ */
+function steadyTimeMs({ members }: Cluster, isOnlyWriter: boolean): number {
+  const hasDisks = members.some(({ disk }) => disk !== undefined);
+  return isOnlyWriter && !hasDisks ? 1000 : 2000;
 }
 
 type Counts = Pick<LoadCounts, 'operations' | 'neverSent'>;

@@ -23,13 +23,10 @@ export function changeLines(
   if (from > to) return [`The cluster is at revision ${to}, and has no changes after it.`];
   const shown = shownOf(log);
   const more = log.changes() - shown.length;
-  const olderText = isCompacted
-    ? ' (older ones were compacted)'
-    : from > 1 && given.since === undefined
-      ? ' (`--since` lists older ones)'
-      : '';
+  const hasOlder = from > 1 && given.since === undefined;
+  const unlisted = hasOlder ? ' (`--since` lists older ones)' : '';
+  const olderText = isCompacted ? ' (older ones were compacted)' : unlisted;
   const first = log.beginOfLast() ?? log.newest('changed')[0]?.revision;
-  const begin = log.beginOfAll() ?? 0;
   return [
     `${where}, between revision ${from} and ${to}${olderText}:`,
     ...shown.map((change) => `  ${changeText(change)}${timeText(change.revision, backups)}`),
@@ -48,11 +45,19 @@ export function changeLines(
           '',
           'To see what can be written back, name the revision before the change:',
           `  ${commandAt(first - 1)}`,
-          ...(log.isSplit() ? [split(begin)] : []),
-          ...((log.firstDeleted() ?? begin) < begin ? [newestOnly(begin)] : []),
-          ...(log.beginOfLast() === undefined && log.changes() > 1 ? [lastOnly] : []),
+          ...caveatsOf(log),
         ]),
     ...(log.expired() > 0 ? [leased] : []),
+  ];
+}
+
+/** What the suggested revision leaves out. */
+function caveatsOf(log: Changes['log']): string[] {
+  const begin = log.beginOfAll() ?? 0;
+  return [
+    ...(log.isSplit() ? [split(begin)] : []),
+    ...((log.firstDeleted() ?? begin) < begin ? [newestOnly(begin)] : []),
+    ...(log.beginOfLast() === undefined && log.changes() > 1 ? [lastOnly] : []),
   ];
 }
 

@@ -1,6 +1,6 @@
 import { median } from 'simple-statistics';
 import { listed } from '../../lib/listed.ts';
-import { amount, quantity } from '../../lib/format.ts';
+import { amount, quantity, signed } from '../../lib/format.ts';
 import type { Look } from '../looks.ts';
 import { type ComparedFigure, type Comparison, relevantFor } from './comparison.ts';
 import type { RunResult } from './results.ts';
@@ -38,13 +38,10 @@ export const middleText = (
 /** `+30% (+12% to +49%)`; with too few runs, even the sign would be chance. */
 export function differenceText({ difference: { ratio, from, to } }: ComparedFigure): string {
   if (!Number.isFinite(to)) return 'unknown';
-  return `${signed(ratio)} (${signed(from)} to ${signed(to)})`;
+  return `${percent(ratio)} (${percent(from)} to ${percent(to)})`;
 }
 
-const signed = (ratio: number): string => {
-  const percent = Math.round(ratio * 100);
-  return `${percent > 0 ? '+' : percent < 0 ? '−' : ''}${Math.abs(percent)}%`;
-};
+const percent = (ratio: number): string => `${signed(Math.round(ratio * 100))}%`;
 
 /** `etcd 3.7.3 compared with 3.6.16, by 5 figures: 1 is worse, 3 are the same and 1 needs more runs.` */
 export function comparisonHeadline({ baseline, candidate, drills }: Comparison): string {

@@ -129,7 +129,8 @@ function compared(
   // A lower bound can only show that its side is the better one.
   const isLimited =
     (before.isAtLeast && found !== 'worse') || (after.isAtLeast && found !== 'better');
-  const verdict = isOneSided ? 'one-sided' : isLimited ? 'limited' : found;
+  const ofBothSides = isLimited ? 'limited' : found;
+  const verdict = isOneSided ? 'one-sided' : ofBothSides;
   const moreRuns =
     verdict === 'open' ? missingRuns(baseline, candidate, relevantFor(kind), confidence) : 0;
   return { kind, baseline, candidate, difference, verdict, moreRuns };

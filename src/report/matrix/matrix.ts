@@ -127,23 +127,27 @@ export function matrixOf(merged: Merged): Matrix {
     ],
     comparison,
     releases,
-    headline: [
-      ...(comparison ? [comparisonHeadline(comparison)] : []),
-      cells.length === 0 && days.length > 0
-        ? `${amount(days.length, 'game day')} without drills.`
-        : headlineOf(cells),
-      ...(!comparison && regressions.length > 0 ? ['A comparison failed.'] : []),
-      ...(days.some((day) => day.problems.length > 0 && !day.isStopped)
-        ? ['A game day failed.']
-        : []),
-      ...(days.some((day) => day.isStopped) ? ['A game day was stopped.'] : []),
-      ...(outdated.length + problems.length > 0
-        ? ['The list of accepted bugs is out of date.']
-        : []),
-    ].join(' '),
+    headline: wholeHeadline(merged, cells, outdated.length + problems.length > 0),
     exitCode: isExpected ? exitCode.violated : code,
     ...(isExpected && { isExpected }),
   };
+}
+
+function wholeHeadline(
+  { comparison, regressions = [], days = [] }: Merged,
+  cells: readonly MatrixCell[],
+  hasOutdatedBugs: boolean,
+): string {
+  const hasOnlyDays = cells.length === 0 && days.length > 0;
+  const hasFailedDay = days.some((day) => day.problems.length > 0 && !day.isStopped);
+  return [
+    ...(comparison ? [comparisonHeadline(comparison)] : []),
+    hasOnlyDays ? `${amount(days.length, 'game day')} without drills.` : headlineOf(cells),
+    ...(!comparison && regressions.length > 0 ? ['A comparison failed.'] : []),
+    ...(hasFailedDay ? ['A game day failed.'] : []),
+    ...(days.some((day) => day.isStopped) ? ['A game day was stopped.'] : []),
+    ...(hasOutdatedBugs ? ['The list of accepted bugs is out of date.'] : []),
+  ].join(' ');
 }
 
 /** A tag may name another image on each Docker host. A run without members never saw its version. */

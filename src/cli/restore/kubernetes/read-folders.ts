@@ -63,11 +63,7 @@ export async function readKubeadm(run: Run): Promise<Settings> {
     etcd.env.find(({ name }) => name === `ETCD_${flag.toUpperCase().replaceAll('-', '_')}`)?.value;
   const [name, data = '', wal] = ['name', 'data-dir', 'wal-dir'].map(valueOf);
   const urls = valueOf('initial-advertise-peer-urls');
-  const known = {
-    ...(name && { name }),
-    ...(wal && { wal }),
-    ...(urls && !urls.includes('$') && { peerUrls: urls.split(',') }),
-  };
+  const known = knownSettings(name, wal, urls);
   if (valueOf('config-file') || !/^\/[^$]*$/.test(data))
     return { ...known, doubt: 'etcd.yaml has --config-file, or no absolute --data-dir' };
   const mount = etcd.volumeMounts
@@ -80,3 +76,10 @@ export async function readKubeadm(run: Run): Promise<Settings> {
   const below = posix.relative(mount.mountPath, data);
   return { ...known, folder: posix.resolve(hostPath.path, mount.subPath ?? '', below), checksum };
 }
+
+/** Kubernetes replaces `$(NAME)` only when the pod starts. */
+const knownSettings = (name?: string, wal?: string, urls?: string) => ({
+  ...(name && { name }),
+  ...(wal && { wal }),
+  ...(urls && !urls.includes('$') && { peerUrls: urls.split(',') }),
+});

@@ -1,9 +1,9 @@
 import type { Fault } from '../../../facts/faults.ts';
 import { count, moment, cutText } from '../../../lib/format.ts';
-import type { Proof, PlacedOperation } from '../../model/proof.ts';
+import type { Proof } from '../../model/proof.ts';
 import { kindOf, operationLabel } from '../../operation-text.ts';
 import { html, type Safe } from '../html.ts';
-import { precedenceArrows } from './precedence-arrows.ts';
+import { type IntervalRow, precedenceArrows } from './precedence-arrows.ts';
 import { at, axisMarks, type ProofAxis, proofAxis } from './proof-axis.ts';
 
 const axisPx = 24;
@@ -86,12 +86,13 @@ export function interval(axis: ProofAxis, { placed, yPx, barPx, isProof }: Inter
   const y = yPx - barPx / 2;
   const label = operationLabel(operation);
   const side = x1 <= middle ? 'label' : 'label end';
+  const endMark = isOpen ? givenUp : cap;
   const shape = `${kindOf(operation)} ${outcome.status}`;
   return html`<g class="interval ${isProof ? 'proves' : 'beside'} ${shape}">
     <title>#${position} ${label}</title>
     <rect x="${at(x1)}" y="${y}" width="${at(end - x1)}" height="${barPx}" />
     ${invokedMs < axis.fromMs ? null : cap(x1, y, barPx)}
-    ${returnedMs > axis.toMs ? null : isOpen ? givenUp(x2, y, barPx) : cap(x2, y, barPx)}
+    ${returnedMs > axis.toMs ? null : endMark(x2, y, barPx)}
     ${outcome.status === 'failed' || outcome.status === 'never-sent' ? cross(x2, yPx, barPx) : null}
     <text class="${side}" x="${at(x1)}" y="${y - 6}" dx="${x1 <= middle ? 0 : -7}"
       >${cutText(label, mostCharacters)}</text
@@ -112,15 +113,6 @@ const cross = (x: number, yPx: number, barPx: number): Safe =>
   html`<text class="cross" x="${at(x)}" y="${yPx}" dx="9" dy="${barPx > 8 ? '.36em' : '.4em'}"
     >×</text
   >`;
-
-/** Where an operation is drawn. Each has its own row, so that labels do not overlap. */
-export interface IntervalRow {
-  readonly placed: PlacedOperation;
-  readonly isProof: boolean;
-  /** The middle of its bar. */
-  readonly yPx: number;
-  readonly barPx: number;
-}
 
 /** The operations of one client, which never overlap. */
 export interface IntervalLane {

@@ -2,7 +2,6 @@ import { acknowledgedWrite, type Operation } from '../../../record/history/opera
 import { milliseconds } from '../../../lib/format.ts';
 import type { Proof, PlacedOperation } from '../../model/proof.ts';
 import { html, type Safe } from '../html.ts';
-import type { IntervalRow } from './intervals.ts';
 import { at, type ProofAxis } from './proof-axis.ts';
 
 /** Arrows from the end of an operation to the start of the next one. */
@@ -106,4 +105,13 @@ function contradicts(before: Operation, after: Operation): boolean {
   if (before.outcome.status !== 'ok' || after.outcome.status !== 'ok') return false;
   const [earlier, later] = [before.outcome.result.revision, after.outcome.result.revision];
   return acknowledgedWrite(after) ? later <= earlier : later < earlier;
+}
+
+/** Where an operation is drawn. Each has its own row, so that labels do not overlap. */
+export interface IntervalRow {
+  readonly placed: PlacedOperation;
+  readonly isProof: boolean;
+  /** The middle of its bar. */
+  readonly yPx: number;
+  readonly barPx: number;
 }

@@ -1,3 +1,4 @@
+import { signed } from '../../../lib/format.ts';
 import { scaleLinear } from 'd3-scale';
 import { knownMs, type PlacedOperation } from '../../model/proof.ts';
 import { html, type Safe } from '../html.ts';
@@ -58,5 +59,5 @@ export const at = (percent: number): string => `${Number(percent.toFixed(2))}%`;
 function offsetText(ms: number): string {
   const isLong = Math.abs(ms) >= 10_000;
   const value = Number((isLong ? ms / 1000 : ms).toPrecision(6));
-  return `${value > 0 ? '+' : value < 0 ? '−' : ''}${Math.abs(value)} ${isLong ? 's' : 'ms'}`;
+  return `${signed(value)} ${isLong ? 's' : 'ms'}`;
 }
