@@ -65,12 +65,12 @@ export default command({
       const mayHaveV2 = /^3\.[0-5]\./.test(backup.manifest.etcdVersion) && !backup.isOfKubernetes;
       const asked = flags['without-v2'] ? [] : [...targets, ...backup.answering];
       const missing = await missingV2Keys(asked, mayHaveV2);
+      if (missing) warn(missing.message);
       const rotateNow = async (removed: string[]): Promise<string[]> => {
         signal.throwIfAborted();
         return rotate(folder, backup, retention, Date.now(), warn, removed);
       };
       await reportAndRotate(backup, flags.json, rotateNow, flags.json ? print : say);
-      if (missing) warn(missing.message);
       return missing?.isCertain ? exitCode.inconclusive : exitCode.held;
     } finally {
       for (const client of clients) await client[Symbol.asyncDispose]();

@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { EtcdClient } from '../../etcd/client.ts';
@@ -8,22 +9,21 @@ import { nameFinally, writeStream } from './write-stream.ts';
 
 /**
  * Saves the snapshot of a member unverified, because doubtful data is better than none. It goes to a subfolder and gets
- * no manifest, so that it never counts as the newest backup.
+ * no manifest, so that it never counts as the newest backup. Only the first and the latest stay, or a timer would fill the disk.
  */
 export async function saveRejected(
   source: EtcdClient,
   { folder, now, signal }: Pick<BackupRequest, 'folder' | 'now' | 'signal'>,
 ): Promise<string> {
-  const takenAt = now().toISOString();
-  const part = partPath(folder, nameOf(takenAt, 0));
-  const name = `${takenAt}-${source.target.member}.db`
-    .replaceAll(':', '')
-    .replaceAll(/[^\w.-]/g, '_');
+  const part = partPath(folder, nameOf(now().toISOString(), 0));
+  const member = source.target.member.replaceAll(/[^\w.-]/g, '_');
   try {
     await writeStream(source, part, signal);
     const into = privateFolder(join(folder, 'rejected'));
-    await nameFinally(into, [[part, join(into, name)]]);
-    return join(into, name);
+    const first = join(into, `${member}-first.db`);
+    const path = existsSync(first) ? join(into, `${member}-latest.db`) : first;
+    await nameFinally(into, [[part, path]]);
+    return path;
   } finally {
     await rm(part, { force: true });
   }

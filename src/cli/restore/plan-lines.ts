@@ -51,6 +51,7 @@ export function sourceLines(path: string, { summary, manifest }: VerifiedBackup)
     `restore ${path}`,
     `  verified: ${amount(keys, 'key')} at revision ${revision}, ${sizeText(sizeBytes)}, sha256 of the database ${sha256}`,
     ...originLines(manifest),
+    ...flawsOf(summary, manifest).map((flaw) => `  WARNING: ${flaw}`),
     ...kubernetesLines(summary.kubernetes),
   ];
 }
@@ -182,7 +183,6 @@ function originLines(manifest: SettledRestore['manifest']): string[] {
   return [
     `  taken ${manifest.takenAt}, ${age}: later writes are lost${manifest.survivor ? ', and perhaps the last ones before, because no leader confirmed its data' : ''}`,
     ...silentLines(manifest.silentMembers ?? []),
-    ...flawsOf({}, manifest).map((flaw) => `  WARNING: ${flaw}`),
   ];
 }
 

@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { globSync, readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { checkServerIdentity, type PeerCertificate } from 'node:tls';
 import { expect, test } from 'vitest';
@@ -219,15 +219,18 @@ test('rejects a snapshot that is ahead of its member', async () => {
   await expect(takeFromAny([client], request, () => undefined)).rejects.toThrow('is only at 2');
   expect(readdirSync(folder.path)).toEqual([]);
 
-  const saving = takeFromAny([client], request, () => undefined, { savesRejected: true });
-  await expect(saving).rejects.toMatchObject({
+  const save = () => takeFromAny([client], request, () => undefined, { savesRejected: true });
+  await expect(save()).rejects.toMatchObject({
     code: 1,
     message: expect.stringMatching(
-      /is only at 2[^]*saved unverified:\n {2}m1: \S+rejected\/\S+-m1\.db\n/,
+      /is only at 2[^]*saved unverified:\n {2}m1: \S+rejected\/m1-first\.db\n/,
     ),
   });
-  const [saved = ''] = globSync(`${folder.path}/rejected/*.db`);
-  expect(readFileSync(saved).equals(goldenSnapshot('3.5.35'))).toBe(true);
+  await expect(save()).rejects.toThrow('m1-latest.db');
+  await expect(save()).rejects.toThrow('m1-latest.db');
+  const rejected = `${folder.path}/rejected`;
+  expect(readdirSync(rejected)).toEqual(['.gitignore', 'm1-first.db', 'm1-latest.db']);
+  expect(readFileSync(`${rejected}/m1-latest.db`).equals(goldenSnapshot('3.5.35'))).toBe(true);
 });
 
 test.for([
