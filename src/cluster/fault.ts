@@ -1,4 +1,5 @@
 import type { Cut, Delay } from '../record/journal/events.ts';
+import type { FaultTrait } from '../record/journal/fault-traits.ts';
 import type { Need } from './attached/limits.ts';
 import type { Session } from './session.ts';
 
@@ -46,6 +47,8 @@ interface FaultData extends FaultReach {
   readonly effect?: string;
   /** What it needs on a cluster that drill did not start; absent if it does not work there. */
   readonly external?: readonly Need[] | undefined;
+  /** What checks must know about it, for example that it may end etcd. */
+  readonly traits?: readonly FaultTrait[] | undefined;
   /** It is over as soon as it is injected. */
   readonly momentary?: true;
   /** It uses CPU or disks of the Docker host, so stalls of the host are no excuse for etcd. */

@@ -145,6 +145,7 @@ function writeInjecting(id: string, fault: Fault, context: FaultContext): void {
     ...(effect !== undefined && { effect }),
     ...(momentary && { momentary }),
     ...(loadsHost && { loadsHost }),
+    traits: [...(fault.traits ?? [])],
     undo,
     parameters: { ...parameters },
     ...(fault.links || fault.down ? { cut: cutOf(fault, context) } : {}),

@@ -17,6 +17,7 @@ import {
   type ParameterValues,
   readOptions,
 } from '../lib/parameters.ts';
+import type { FaultTrait } from '../record/journal/fault-traits.ts';
 
 export type FaultFamily = 'network' | 'disk' | 'process' | 'resources' | 'time';
 
@@ -38,6 +39,8 @@ interface FaultDescription<P extends ParameterTable, U extends Undo, O extends k
   readonly needs?: string;
   /** What it needs on a cluster that drill did not start; absent if it does not work there. */
   readonly external?: readonly Need[] | undefined;
+  /** What checks must know about it, for example that it may end etcd. */
+  readonly traits?: readonly FaultTrait[];
   readonly on: O;
   /** Its parameters for `--set`, which are its options in drills. */
   readonly parameters: P;
@@ -87,11 +90,11 @@ export function defineFault<
 }: FaultDefinition<P, U, O>): ((...on: [...Places[O], options?: OptionsOf<P>]) => FaultWith<U>) & {
   readonly kind: Omit<FaultKind, 'family'>;
 } {
-  const { name, undo, external, on, parameters } = description;
+  const { name, undo, external, traits, on, parameters } = description;
   const make = (place: Places[O], values: ParameterValues<P>): FaultWith<U> => {
     const targets = [place[0]].flat();
     const created = create(...place, values);
-    const known = { name, undo, external, targets, needsTarget: true, parameters: values };
+    const known = { name, undo, external, traits, targets, needsTarget: true, parameters: values };
     return { ...known, ...created } as unknown as FaultWith<U>;
   };
   const fault = (...given: [...Places[O], options?: OptionsOf<P>]): FaultWith<U> => {

@@ -16,6 +16,7 @@ export const bitFlip = defineFault({
   name: 'bit-flip',
   summary: 'Flip a bit in the database, log or snapshot of a member.',
   undo: 'irreversible',
+  traits: ['corrupts-data'],
   on: 'member',
   parameters: {
     file: fileChoice,

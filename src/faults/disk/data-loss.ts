@@ -14,6 +14,7 @@ export const dataLoss = defineFault({
   name: 'data-loss',
   summary: 'Kill members and delete all their data.',
   undo: 'irreversible',
+  traits: ['may-end-etcd', 'deletes-data'],
   on: 'members',
   parameters: {
     process: choice(['killed', 'left'], 'killed', 'kill etcd, or leave it running'),

@@ -25,6 +25,7 @@ export const diskErrors = defineFault({
   summary: "Fail every write to a member's disk with an I/O error.",
   undo: 'repaired',
   needs: 'a cluster with `disks: { …, mapper: true }` (uses SYS_ADMIN); dm-flakey in the kernel',
+  traits: ['may-end-etcd', 'drops-writes'],
   on: 'member',
   parameters: { disk: diskChoice },
   create(member, { disk: use }) {

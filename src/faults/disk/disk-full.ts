@@ -28,6 +28,7 @@ export const diskFull = defineFault({
   undo: 'leased',
   needs: 'a cluster with `disks` (uses SYS_ADMIN)',
   external: ['disk', 'start'],
+  traits: ['may-end-etcd', 'fills-disk'],
   on: 'member',
   parameters: {
     disk: diskChoice,

@@ -22,6 +22,7 @@ export const diskLatency = defineFault({
   summary: "Delay every request to a member's disk.",
   undo: 'leased',
   needs: 'a cluster with `disks: { …, mapper: true }` (uses SYS_ADMIN); dm-delay in the kernel',
+  traits: ['slows'],
   on: 'member',
   parameters: { disk: diskChoice, delay: duration('50ms', 'delay of each request') },
   create(member, { disk: use, delay }) {

@@ -21,6 +21,7 @@ export const diskReadOnly = defineFault({
   summary: "Make a member's disk read-only, as the kernel does after a file system error.",
   undo: 'repaired',
   needs: 'a cluster with `disks` (uses SYS_ADMIN)',
+  traits: ['may-end-etcd'],
   on: 'member',
   parameters: { disk: diskChoice },
   create(member, { disk: use }) {

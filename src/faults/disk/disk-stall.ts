@@ -12,6 +12,7 @@ export const diskStall = defineFault({
   summary: "Freeze a member's disk: every write hangs until the fault is reverted.",
   undo: 'leased',
   needs: 'a cluster with `disks` (uses SYS_ADMIN)',
+  traits: ['slows', 'stalls-disk'],
   on: 'member',
   parameters: { disk: diskChoice },
   create(member, { disk: use }) {

@@ -18,6 +18,7 @@ export const diskThrottle = defineFault({
   summary: "Limit a member's disk throughput.",
   undo: 'leased',
   needs: 'a cluster with `disks` (uses SYS_ADMIN); block throttling in the kernel',
+  traits: ['slows'],
   on: 'member',
   parameters: {
     disk: diskChoice,

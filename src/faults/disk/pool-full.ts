@@ -14,6 +14,7 @@ export const poolFull = defineFault({
   summary: 'Fill the thin-provisioned storage that the disks of all members share.',
   undo: 'leased',
   needs: 'a cluster with `cloneable` `disks` (uses SYS_ADMIN)',
+  traits: ['may-end-etcd', 'drops-writes', 'fills-disk', 'fails-late', 'slows'],
   on: 'members',
   parameters: {},
   create(members) {

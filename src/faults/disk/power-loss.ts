@@ -19,6 +19,7 @@ export const powerLoss = defineFault({
   summary: 'Cut the power of members: data that is not synced is lost.',
   undo: 'irreversible',
   needs: 'a cluster with `disks`, preferably `cloneable` (uses SYS_ADMIN)',
+  traits: ['drops-writes'],
   on: 'members',
   parameters: {},
   create(members) {

@@ -9,6 +9,7 @@ export const truncate = defineFault({
   name: 'truncate',
   summary: 'Truncate the database, log or snapshot of a member.',
   undo: 'irreversible',
+  traits: ['corrupts-data'],
   on: 'member',
   parameters: {
     file: fileChoice,

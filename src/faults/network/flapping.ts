@@ -54,6 +54,7 @@ export function repeatedly(fault: HealableFault, duty: DutyCycle): HealableFault
     effect: `${fault.effect ?? `“${fault.title}” was active`} repeatedly (planned: ${rhythm})`,
     undo: fault.undo,
     external: fault.external,
+    traits: ['repeats', ...(fault.traits ?? [])],
     ...(fault.loadsHost && { loadsHost: true }),
     targets: fault.targets,
     shaped: fault.shaped,

@@ -13,6 +13,7 @@ export const loss = defineFault({
   undo: 'leased',
   needs: 'a container with NET_ADMIN; netem or NFQUEUE in the kernel',
   external: ['address', 'network', 'perl', 'tc'],
+  traits: ['leaves-backoff'],
   on: 'links',
   parameters: {
     percent: integer({ min: 1, max: 100 }, 20, 'share of packets to drop, in percent'),

@@ -19,6 +19,7 @@ export const crashLoop = defineFault({
   name: 'crash-loop',
   summary: 'Kill a member repeatedly; it restarts each time.',
   undo: 'repaired',
+  traits: ['restarts'],
   on: 'member',
   parameters: { every: duration('2s', 'time from a restart to the next crash') },
   create: (member, { every: everyMs }) => ({

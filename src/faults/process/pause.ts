@@ -24,6 +24,7 @@ export const pause = defineFault({
   undo: 'leased',
   needs: "only Docker; write access to the host's cgroups for means=freezer",
   external: ['name', 'pkill'],
+  traits: ['freezes'],
   on: 'members',
   parameters: {
     means: choice(['signal', 'freezer'], 'signal', 'freeze by SIGSTOP, or by the cgroup freezer'),

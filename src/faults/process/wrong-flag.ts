@@ -11,6 +11,7 @@ export const wrongFlag = defineFault({
   name: 'wrong-flag',
   summary: 'Restart a member with an invalid flag, so that etcd exits at once.',
   undo: 'repaired',
+  traits: ['may-end-etcd'],
   on: 'member',
   parameters: {},
   create: (member) => ({

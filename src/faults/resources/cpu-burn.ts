@@ -11,6 +11,7 @@ export const cpuBurn = defineFault({
   summary: 'Run busy processes that compete with a member for CPU.',
   undo: 'leased',
   needs: "write access to the host's cgroups",
+  traits: ['slows'],
   on: 'member',
   parameters: { burners: integer({ min: 1, max: 64 }, 4, 'number of busy processes') },
   create: (member, { burners }) => ({

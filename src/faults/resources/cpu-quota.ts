@@ -12,6 +12,7 @@ export const cpuQuota = defineFault({
   summary: 'Limit the CPU time of a member.',
   undo: 'leased',
   needs: "write access to the host's cgroups",
+  traits: ['slows', 'throttles-cpu'],
   on: 'member',
   parameters: { percent: integer({ min: 1, max: 100 }, 5, 'share of one CPU, in percent') },
   create: (member, { percent }) => ({

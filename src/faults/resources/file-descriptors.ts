@@ -14,6 +14,7 @@ export const fileDescriptors = defineFault({
   name: 'file-descriptors',
   summary: 'Restart a member with a lower limit of open files.',
   undo: 'repaired',
+  traits: ['slows'],
   on: 'member',
   parameters: {
     most: integer({ min: 151, max: 65_536 }, 160, 'open files; etcd reserves 150 for itself'),

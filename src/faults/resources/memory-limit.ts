@@ -15,6 +15,7 @@ export const memoryLimit = defineFault({
   summary: 'Lower the memory limit of a member until the kernel kills it (OOM).',
   undo: 'repaired',
   needs: "write access to the host's cgroups",
+  traits: ['may-end-etcd', 'kills', 'slows'],
   on: 'member',
   parameters: {},
   create: (member) => ({

@@ -18,6 +18,7 @@ export const clockSkew = defineFault({
   summary: 'Change the wall clock of one member.',
   undo: 'leased',
   needs: 'a container with SYS_PTRACE; x86-64',
+  traits: ['skews-clock'],
   on: 'member',
   parameters: {
     by: duration('1h', 'difference, in whole seconds'),

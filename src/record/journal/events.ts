@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { verdict } from '../verdict.ts';
+import { faultTrait } from './fault-traits.ts';
 
 /**
  * The journal has one JSON object per line in `journal.jsonl`, written as things happen, so that a run
@@ -188,6 +189,8 @@ export const journalEvent = z.discriminatedUnion('type', [
     momentary: z.literal(true).optional(),
     /** It uses CPU or disks of the Docker host, so it may slow down everything there. */
     loadsHost: z.literal(true).optional(),
+    /** Older journals lack them, and get them when they are read. */
+    traits: z.array(faultTrait).optional(),
     undo: z.enum(['leased', 'repaired', 'irreversible']),
     parameters: json,
     cut: cut.optional(),

@@ -8,6 +8,7 @@ import { fileHeadBytes } from '../history/block.ts';
 import type { History } from '../history/history.ts';
 import { readHistory } from '../history/read.ts';
 import { type JournalEvent, journalEvent, journalSchema } from './events.ts';
+import { migrated } from './migrate.ts';
 import { eventsOf, type RecordedRun, recordedRun } from './recorded-run.ts';
 
 /**
@@ -51,8 +52,8 @@ export async function readJournal(path: string): Promise<JournalEvent[]> {
   const cutOff = last !== '' && !isJson(last);
   if (last !== '' && !cutOff) lines.push(last);
   checkSchema(path, lines[0]);
-  const events = lines.flatMap((line, index) =>
-    line.trim() === '' ? [] : [parseLine(path, line, index + 1)],
+  const events = migrated(
+    lines.flatMap((line, index) => (line.trim() === '' ? [] : [parseLine(path, line, index + 1)])),
   );
   if (!cutOff) return events;
   const message = `The journal's last line was cut off after ${Buffer.byteLength(last)} bytes and was ignored: the run died while writing it.`;

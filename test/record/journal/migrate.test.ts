@@ -1,0 +1,27 @@
+import { expect, test } from 'vitest';
+import type { JournalEventOf } from '../../../src/record/journal/events.ts';
+import { migrated } from '../../../src/record/journal/migrate.ts';
+import { faultEvents, runOf } from '../../fixtures/run-builder.ts';
+
+type Injecting = JournalEventOf<'fault.injecting'>;
+
+const [stored] = faultEvents() as [Injecting];
+const read = (fault: Partial<Injecting>) =>
+  migrated([...runOf({}).events, { ...stored, ...fault }]).at(-1) as Injecting;
+
+test.for<[Partial<Injecting>, string[]]>([
+  [{ name: 'data-loss' }, ['may-end-etcd', 'deletes-data']],
+  [{ name: 'flapping', parameters: { fault: 'pause' } }, ['repeats', 'freezes']],
+  [{ name: 'constructor' }, []],
+  [{ name: 'data-loss', traits: [] }, []],
+])('a stored fault %j has the traits %j', ([fault, traits]) => {
+  expect(read(fault).traits).toEqual(traits);
+});
+
+test('a flapping partition without links cuts its targets off', () => {
+  const { flaps } = read({ name: 'flapping', parameters: { fault: 'partition' } });
+  expect(flaps?.links).toEqual([
+    ['m1', 'm2'],
+    ['m1', 'm3'],
+  ]);
+});
