@@ -129,9 +129,9 @@ const leastStallMs = 250;
 
 const stalledSeconds = (journal: RecordedRun): number[] =>
   stallsOf(journal)
-    .filter(({ fromMs, toMs }) => toMs - fromMs >= leastStallMs)
-    .flatMap(({ fromMs, toMs }) =>
-      Array.from({ length: Math.ceil((toMs - fromMs) / 1000) }, (_, s) => toMs - s * 1000),
+    .filter(({ startMs, endMs }) => endMs - startMs >= leastStallMs)
+    .flatMap(({ startMs, endMs }) =>
+      Array.from({ length: Math.ceil((endMs - startMs) / 1000) }, (_, s) => endMs - s * 1000),
     );
 
 /** Parsing all rules for each of them would take minutes in a large file. */

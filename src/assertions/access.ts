@@ -1,8 +1,8 @@
 import {
   accessOf,
-  type Identity,
   type Attachments,
   followAttachments,
+  type Identity,
   type Need,
   needsOf,
 } from '../checker/access.ts';
@@ -10,10 +10,10 @@ import type { KeyRange } from '../etcd/permissions.ts';
 import type { FlawId } from '../etcd/releases/known-flaws.ts';
 import { hasFlaw } from '../etcd/releases/releases.ts';
 import { versionAt } from '../facts/versions.ts';
-import { isOutOfSpace } from '../facts/write-gaps.ts';
+import { isOutOfSpace } from '../facts/writes.ts';
 import { formatDuration } from '../lib/duration.ts';
-import { observed, type RecordedRun } from '../record/journal/recorded-run.ts';
 import { amount } from '../lib/format.ts';
+import { observed, type RecordedRun } from '../record/journal/recorded-run.ts';
 import { defineCheck, type Findings } from './assertion.ts';
 import { explainedBy } from './evidence/explained-by.ts';
 
@@ -51,17 +51,15 @@ function judge(run: RecordedRun): Findings {
     const granted = accessOf(identity, attempt.needs, attachments);
     if (granted.state === 'unknown') return;
     counts[end] += 1;
-    const wrong =
-      granted.state === 'denied' && end === 'executed'
-        ? tellExecuted(run, attempt, granted.missing, wasFull(attempt.t))
-        : granted.state === 'allowed' && end === 'refused'
-          ? `${attempt.member} refused ${attempt.what} to ${user}, whose role grants it`
-          : undefined;
-    if (wrong === undefined) return;
-    violations.push({
-      message: wrong,
-      ...(operation !== undefined && { operations: [operation] }),
-    });
+    const report = (message: string): void =>
+      void violations.push({
+        message,
+        ...(operation !== undefined && { operations: [operation] }),
+      });
+    if (granted.state === 'denied' && end === 'executed')
+      report(tellExecuted(run, attempt, granted.missing, wasFull(attempt.t)));
+    if (granted.state === 'allowed' && end === 'refused')
+      report(`${attempt.member} refused ${attempt.what} to ${user}, whose role grants it`);
   };
   const unknownSince = weighOperations(run, weigh);
   const noLeases = followAttachments();

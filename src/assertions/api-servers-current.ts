@@ -1,7 +1,7 @@
-import { type RecordedRun, observed } from '../record/journal/recorded-run.ts';
+import { upAt } from '../facts/cluster.ts';
 import { amount } from '../lib/format.ts';
+import { observed, type RecordedRun } from '../record/journal/recorded-run.ts';
 import { defineCheck, type Findings } from './assertion.ts';
-import { upAt } from '../facts/quorum-spans.ts';
 import { compareObjects, wrongAt } from './evidence/stale-objects.ts';
 
 /**

@@ -74,7 +74,8 @@ export function defineCheck<Options = object, Input = object>(
   };
   // As scenario files call it, for messages.
   const called = name.replaceAll(/-(\w)/g, (_, letter: string) => letter.toUpperCase());
-  return Object.defineProperty(make, 'name', { value: called });
+  Object.defineProperty(make, 'name', { value: called });
+  return Object.assign(make, { check: name });
 }
 
 /** Names `judge` after its check and options, so that a copy with another `judge` can be told apart. */
@@ -161,18 +162,25 @@ export function shorten(verdict: Verdict): Verdict {
 
 /** `put #1234 of client 7 (key "k/17", acknowledged at revision 5120 by m1)`. */
 export function describeOperation(operation: Operation, position: number): string {
-  const { request, client, member, outcome } = operation;
-  const end =
-    outcome.status === 'ok'
-      ? `${isWrite(request) ? 'acknowledged' : 'answered'} at revision ${outcome.result.revision} by ${member}`
-      : outcome.status === 'unknown'
-        ? `unknown outcome on ${member}`
-        : `${outcome.status === 'failed' ? 'refused by' : 'never sent to'} ${member}`;
-  return `${nameOf(request)} #${position} of client ${client} (${[...subjectOf(request), end].join(', ')})`;
+  const { request, client } = operation;
+  return `${nameOf(request)} #${position} of client ${client} (${[...subjectOf(request), endOf(operation)].join(', ')})`;
 }
 
 /** A moment of the run, for the end of a sentence: `at 12.3 s`. */
 export const atTime = (ms: number): string => `at ${formatDuration(ms)}`;
+
+function endOf({ request, member, outcome }: Operation): string {
+  switch (outcome.status) {
+    case 'ok':
+      return `${isWrite(request) ? 'acknowledged' : 'answered'} at revision ${outcome.result.revision} by ${member}`;
+    case 'unknown':
+      return `unknown outcome on ${member}`;
+    case 'failed':
+      return `refused by ${member}`;
+    case 'never-sent':
+      return `never sent to ${member}`;
+  }
+}
 
 function nameOf(request: Request): string {
   if (request.kind === 'range') return request.serializable === true ? 'serializable read' : 'read';

@@ -5,20 +5,21 @@ import { defaultQuotaBytes } from '../etcd/quota.ts';
 import { isExternal } from '../facts/external.ts';
 import { faultsOf } from '../facts/faults.ts';
 import { wasCutShort } from '../facts/load-end.ts';
+import type { Span } from '../facts/span.ts';
 import { stepsOf } from '../facts/steps.ts';
+import { bytes, count, duration, quantity } from '../lib/format.ts';
 import { listed } from '../lib/listed.ts';
 import { bytesIn } from '../record/history/bytes-in.ts';
 import {
+  eventsOf,
   type Observed,
   observed,
-  eventsOf,
   type RecordedRun,
 } from '../record/journal/recorded-run.ts';
 import type { Measurement } from '../record/verdict.ts';
-import { bytes, count, duration, quantity } from '../lib/format.ts';
 import { atLeastIf, defineCheck, durationOption, type Findings, measurement } from './assertion.ts';
 import { exitReason } from './evidence/exit-reason.ts';
-import { mostOfOthers } from './evidence/stalls.ts';
+import { mostOfOthers } from './time/excuses.ts';
 
 /** Two measurements of the same machine differ by less, unless other programs disturb them. */
 const mostNoise = 0.1;
@@ -60,19 +61,17 @@ function judge(run: RecordedRun, asked: z.output<typeof options>): Findings {
   };
 }
 
+type Pace = Observed<'pace'>;
+type Asked = z.output<typeof options>;
+
 function judgeCall(
   run: RecordedRun,
-  paces: readonly Observed<'pace'>[],
-  { p99: p99Ms, atLeast }: z.output<typeof options>,
+  paces: readonly Pace[],
+  asked: Asked,
 ): Findings & { readonly value: number } {
-  const found = [1, 2].flatMap((nth) => {
-    const own = paces.filter(({ search }) => search === nth);
-    const sustained = own.filter(({ isSustained }) => isSustained);
-    return own.length === 0 ? [] : Math.max(0, ...sustained.map(({ perSecond }) => perSecond));
-  });
-  const [first = 0, second = first] = found;
-  const value = Math.min(first, second);
-  const most = Math.max(first, second);
+  const searched = searchOf(run, paces, asked);
+  const { value, most, atLimit, late, isOpen, isUntried, isShared } = searched;
+  const { p99: p99Ms, atLeast } = asked;
   const misjudged = paces.filter(
     ({ isSustained, p99Ms: tookMs }) =>
       tookMs !== null && (isSustained ? tookMs > p99Ms : tookMs <= p99Ms),
@@ -81,55 +80,21 @@ function judgeCall(
     const other = `\`findCapacity\` searched with another limit than ${duration(p99Ms)}. Give it the same \`p99Ms\` as this check`;
     return { value, gaps: [other] };
   }
-  const exit = eventsOf(run, 'member.state').find(
-    ({ t, state }) => state === 'exited' && t > (paces[0]?.beganMs ?? 0),
-  );
-  const hasEnded = !wasCutShort(run) && stepsOf(run).every(({ outcome }) => outcome !== 'failed');
-  if (exit !== undefined && exit.t <= loadEndMs(run, paces)) {
-    const why = exit.detail === undefined ? '' : `: ${exitReason(exit.detail)}`;
-    return {
-      value,
-      gaps: [`The limit is unknown, because ${exit.member} exited under the load${why}`],
-    };
-  }
-  const missedAbove = (rate: number): Observed<'pace'> | undefined =>
-    paces
-      .filter(({ isSustained, perSecond }) => !isSustained && perSecond > rate)
-      .toSorted((one, other) => one.perSecond - other.perSecond)[0];
-  const wasLate = ({ lateMs }: Observed<'pace'>): boolean => lateMs > p99Ms / 2;
-  const tooFast = missedAbove(value);
-  // A pace that the other search exceeded shows noise, not what was busy.
-  const atLimit = missedAbove(most) ?? tooFast;
-  const late = [tooFast, atLimit].find((pace) => pace !== undefined && wasLate(pace));
-  const isLate = late !== undefined;
-  const isShared = tooFast !== undefined && tooFast.busyBefore >= mostOfOthers;
-  const differ = most > value * (1 + mostNoise) || (value < atLeast && atLeast <= most);
-  // A second search that broke off has found less than it would have.
-  const isUntried = most < atLeast && atLeast < (missedAbove(most)?.perSecond ?? 0);
-  const isOpen = tooFast === undefined || (!hasEnded && (differ || isUntried));
-  const limit =
-    atLimit === undefined ? '' : `. The limit is ${bottleneckIn(run, atLimit, wasLate(atLimit))}`;
-  const without = paces[0]?.without ? `, without ${paces[0].without}, which did not serve` : '';
-  const told = `${count(value)} requests per second within ${duration(p99Ms)} (required: ${count(atLeast)})${without}${limit}`;
+  const exit = exitUnderLoad(run, paces);
+  if (exit !== undefined) return { value, gaps: [exit] };
+  const limit = atLimit
+    ? `. The limit is ${bottleneckIn(run, atLimit, wasLate(atLimit, p99Ms))}`
+    : '';
+  const absent = paces[0]?.without ? `, without ${paces[0].without}, which did not serve` : '';
+  const told = `${count(value)} requests per second within ${duration(p99Ms)} (required: ${count(atLeast)})${absent}${limit}`;
+  const isBound = late !== undefined || isOpen;
   return {
     value,
-    violations: [most < atLeast && !isLate && !isShared && !isOpen && !isUntried && `Only ${told}`],
-    gaps: [
-      isOpen && 'The run ended before the limit was found',
-      isUntried &&
-        !isOpen &&
-        `The limit lies between ${count(most)} and ${count(atLimit?.perSecond ?? 0)} requests per second, as does the required rate (${count(atLeast)})`,
-      isLate &&
-        value < atLeast &&
-        `drill could not send ${count(late.perSecond)} requests per second in time on this machine`,
-      isShared && !isLate && value < atLeast && `Only ${told}. Repeat it on a quiet machine`,
-      differ &&
-        hasEnded &&
-        `The machine is too noisy: one search found ${count(first)} requests per second, the other ${count(second)}${limit}`,
-    ],
+    violations: [most < atLeast && !isBound && !isShared && !isUntried && `Only ${told}`],
+    gaps: doubtsOf(searched, atLeast, told, limit),
     measurements: [
       atLeastIf(
-        isLate || isOpen || misjudged.length > 0,
+        isBound || misjudged.length > 0,
         measurement('capacity', 'Requests per second', value, 'per-second'),
       ),
       ...(isOpen ? [] : growth(run, paces, value)),
@@ -138,8 +103,76 @@ function judgeCall(
   };
 }
 
+/** What the search and its repetition found. */
+function searchOf(run: RecordedRun, paces: readonly Pace[], { p99: p99Ms, atLeast }: Asked) {
+  const found = [1, 2].flatMap((nth) => {
+    const own = paces.filter(({ search }) => search === nth);
+    const sustained = own.filter(({ isSustained }) => isSustained);
+    return own.length === 0 ? [] : Math.max(0, ...sustained.map(({ perSecond }) => perSecond));
+  });
+  const [first = 0, second = first] = found;
+  const [value, most] = [Math.min(first, second), Math.max(first, second)];
+  const missedAbove = (rate: number): Pace | undefined =>
+    paces
+      .filter(({ isSustained, perSecond }) => !isSustained && perSecond > rate)
+      .toSorted((one, other) => one.perSecond - other.perSecond)[0];
+  const tooFast = missedAbove(value);
+  // A pace that the other search exceeded shows noise, not what was busy.
+  const atLimit = missedAbove(most) ?? tooFast;
+  const hasEnded = !wasCutShort(run) && stepsOf(run).every(({ outcome }) => outcome !== 'failed');
+  const differ = most > value * (1 + mostNoise) || (value < atLeast && atLeast <= most);
+  // A second search that broke off has found less than it would have.
+  const isUntried = most < atLeast && atLeast < (missedAbove(most)?.perSecond ?? 0);
+  return {
+    first,
+    second,
+    value,
+    most,
+    atLimit,
+    late: [tooFast, atLimit].find((pace) => pace !== undefined && wasLate(pace, p99Ms)),
+    isShared: tooFast !== undefined && tooFast.busyBefore >= mostOfOthers,
+    isNoisy: differ && hasEnded,
+    isUntried,
+    isOpen: tooFast === undefined || (!hasEnded && (differ || isUntried)),
+  };
+}
+
+/** Whether drill sent its requests late. */
+const wasLate = ({ lateMs }: Pace, p99Ms: number): boolean => lateMs > p99Ms / 2;
+
+function doubtsOf(
+  searched: ReturnType<typeof searchOf>,
+  atLeast: number,
+  told: string,
+  limit: string,
+) {
+  const { first, second, value, most, atLimit, late, isOpen, isUntried, isShared, isNoisy } =
+    searched;
+  return [
+    isOpen && 'The run ended before the limit was found',
+    isUntried &&
+      !isOpen &&
+      `The limit lies between ${count(most)} and ${count(atLimit?.perSecond ?? 0)} requests per second, as does the required rate (${count(atLeast)})`,
+    late &&
+      value < atLeast &&
+      `drill could not send ${count(late.perSecond)} requests per second in time on this machine`,
+    isShared && !late && value < atLeast && `Only ${told}. Repeat it on a quiet machine`,
+    isNoisy &&
+      `The machine is too noisy: one search found ${count(first)} requests per second, the other ${count(second)}${limit}`,
+  ];
+}
+
+function exitUnderLoad(run: RecordedRun, paces: readonly Pace[]): string | undefined {
+  const exit = eventsOf(run, 'member.state').find(
+    ({ t, state }) => state === 'exited' && t > (paces[0]?.beganMs ?? 0),
+  );
+  if (exit === undefined || exit.t > loadEndMs(run, paces)) return undefined;
+  const why = exit.detail === undefined ? '' : `: ${exitReason(exit.detail)}`;
+  return `The limit is unknown, because ${exit.member} exited under the load${why}`;
+}
+
 /** A load step that an exit breaks off has no pace, and drill may notice the exit only after it. */
-function loadEndMs(run: RecordedRun, paces: readonly Observed<'pace'>[]): number {
+function loadEndMs(run: RecordedRun, paces: readonly Pace[]): number {
   const lastMs = paces.at(-1)?.t ?? 0;
   const next = stepsOf(run).find(({ startMs }) => startMs >= lastMs);
   const brokeOff = next?.outcome === 'failed' && /^Send \d+ requests per second$/.test(next.name);
@@ -149,7 +182,7 @@ function loadEndMs(run: RecordedRun, paces: readonly Observed<'pace'>[]): number
 /** By how much this load makes the database grow, and when it reaches its quota, if nothing is compacted. */
 function growth(
   run: RecordedRun,
-  paces: readonly Observed<'pace'>[],
+  paces: readonly Pace[],
   perSecond: number,
 ): (Measurement | false)[] {
   // The writes of others are not in the history.
@@ -168,24 +201,13 @@ function growth(
   const answered = paces.reduce((sum, pace) => sum + pace.answered, 0);
   // Older journals lack it. With NaN, the load gets all growth, and no overhead is reported.
   const putBytes = paces.reduce((sum, pace) => sum + (pace.putBytes ?? NaN), 0);
-  let allBytes = 0;
-  for (const { request, outcome, returnedMs } of run.history.operations()) {
-    if (returnedMs < from || returnedMs > to || outcome.status !== 'ok') continue;
-    // Then the size does not show what was written.
-    if (request.kind === 'compact') return [];
-    allBytes += bytesIn(request, outcome.result);
-  }
-  // The background clients of drill write, too.
-  const share = allBytes > putBytes ? putBytes / allBytes : 1;
+  const share = shareOfLoad(run, { startMs: from, endMs: to }, putBytes);
   if (share < leastShare) return [];
   const grownBytes = share * median(grown);
   const perRequest = grownBytes / answered;
   if (!(perRequest > 0) || perSecond === 0 || putBytes === 0) return [];
-  const [started] = eventsOf(run, 'run.started');
-  const { mode, retention } = (started?.spec['autoCompaction'] ?? {}) as Record<string, string>;
-  const kept = mode === 'revision' ? Number(retention) : 1000 * retentionSeconds(retention ?? '');
-  if (kept > 0 && kept < (mode === 'revision' ? answered : to)) return [];
-  const quota = Number(started?.spec['quotaBytes'] ?? defaultQuotaBytes);
+  if (compactsBy(run, answered, to)) return [];
+  const quota = Number(eventsOf(run, 'run.started')[0]?.spec['quotaBytes'] ?? defaultQuotaBytes);
   const perMs = (perRequest * perSecond) / 1000;
   return [
     measurement('db.growth', 'Database growth in an hour', perMs * hourMs, 'bytes'),
@@ -206,6 +228,25 @@ function growth(
   ];
 }
 
+/** The background clients of drill write, too. After a compaction, the size does not show what was written. */
+function shareOfLoad(run: RecordedRun, { startMs, endMs }: Span, putBytes: number): number {
+  let allBytes = 0;
+  for (const { request, outcome, returnedMs } of run.history.operations()) {
+    if (returnedMs < startMs || returnedMs > endMs || outcome.status !== 'ok') continue;
+    if (request.kind === 'compact') return 0;
+    allBytes += bytesIn(request, outcome.result);
+  }
+  return allBytes > putBytes ? putBytes / allBytes : 1;
+}
+
+/** Whether etcd compacts by itself within so many revisions, or by this time. */
+function compactsBy(run: RecordedRun, revisions: number, t: number): boolean {
+  const [started] = eventsOf(run, 'run.started');
+  const { mode, retention } = (started?.spec['autoCompaction'] ?? {}) as Record<string, string>;
+  const kept = mode === 'revision' ? Number(retention) : 1000 * retentionSeconds(retention ?? '');
+  return kept > 0 && kept < (mode === 'revision' ? revisions : t);
+}
+
 const syncSeconds = 'etcd_disk_wal_fsync_duration_seconds_sum';
 const isLeader = 'etcd_server_is_leader';
 const cpuSeconds = 'process_cpu_seconds_total';
@@ -216,7 +257,7 @@ const mostlySyncing = 0.6;
 const alwaysSyncing = 0.9;
 
 /** What kept a cluster from answering faster, by how busy each part was. `isLate`: drill sent its requests late. */
-function bottleneckIn(run: RecordedRun, pace: Observed<'pace'>, isLate: boolean): string {
+function bottleneckIn(run: RecordedRun, pace: Pace, isLate: boolean): string {
   const { beganMs: fromMs, t: toMs, busy: machine, busyBefore } = pace;
   const samples = eventsOf(run, 'metrics').filter(({ t }) => t >= fromMs && t <= toMs);
   const members = [...Map.groupBy(samples, ({ member }) => member).values()];

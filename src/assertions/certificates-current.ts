@@ -1,7 +1,7 @@
 import { observed, type RecordedRun } from '../record/journal/recorded-run.ts';
 import { defineCheck, type Findings } from './assertion.ts';
-import { tooLate } from './evidence/stalls.ts';
 import { readingAll } from './evidence/unreadable.ts';
+import { tooLate } from './time/late.ts';
 
 /** Also if the handshake has not ended after `waitedMs`. */
 const none = 'no certificate';
@@ -33,8 +33,8 @@ function judge(run: RecordedRun): Findings {
       .filter(({ serial, expected }) => serial !== expected)
       .map(({ port, serial, expected, t }) => {
         const message = `${port} showed ${serial} instead of ${expected}`;
-        const late = { sinceMs: t - waitedMs, tookMs: waitedMs, limitMs: waitedMs / 2 };
-        return serial === none ? tooLate(message, late) : message;
+        const waited = { startMs: t - waitedMs, endMs: t };
+        return serial === none ? tooLate(message, waited, waitedMs / 2) : message;
       }),
     gaps:
       shown.length === 0

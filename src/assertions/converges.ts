@@ -1,8 +1,10 @@
+import { membersAt, neverStarted, upAt, votersAt } from '../facts/cluster.ts';
 import { isExternal } from '../facts/external.ts';
-import { faultsOf, maySeparate } from '../facts/faults.ts';
+import { faultsOf, maySeparate, spanOf } from '../facts/faults.ts';
 import { leftDown } from '../facts/left-down.ts';
 import { agreeWithinMs, lastWriteWithinMs, wasCutShort } from '../facts/load-end.ts';
-import { upAt } from '../facts/quorum-spans.ts';
+import { withoutQuorum } from '../facts/service.ts';
+import { lengthOf, without } from '../facts/span.ts';
 import { brokenOffIn, wasAbandoned } from '../facts/steps.ts';
 import { isStopByOthers } from '../facts/stops.ts';
 import { versionAt } from '../facts/versions.ts';
@@ -11,20 +13,18 @@ import { formatDuration } from '../lib/duration.ts';
 import { listed } from '../lib/listed.ts';
 import type { JournalEventOf } from '../record/journal/events.ts';
 import {
+  eventsOf,
   observed,
   type Observed,
-  eventsOf,
   type RecordedRun,
 } from '../record/journal/recorded-run.ts';
 import type { Violation } from '../record/verdict.ts';
 import { atTime, defineCheck, type Findings } from './assertion.ts';
 import { couldNotRejoin, wasBroughtDown } from './evidence/caused-exits.ts';
-import { membersAt, neverStarted, votersAt } from '../facts/cluster.ts';
 import { exitReason, isAboutUser } from './evidence/exit-reason.ts';
 import { hiddenCrashes } from './evidence/hidden-crashes.ts';
 import { neverRecovered } from './evidence/never-recovered.ts';
-import { tooLate } from './evidence/stalls.ts';
-import { quorumStopped } from './evidence/without-quorum.ts';
+import { tooLate } from './time/late.ts';
 
 /**
  * At the end all voters have the same revision, HashKV, members, alarms, leases and users, by their last
@@ -44,78 +44,100 @@ export const converges = defineCheck(
 );
 
 function judge(run: RecordedRun): Findings {
-  const states = statesWhenAsked(run);
-  const absent = neverStarted(run);
-  const keptDown = leftDown(run);
-  const voters = votersAt(run, Infinity);
-  const members = voters.filter((name) => !absent.includes(name) && !keptDown.includes(name));
-  const whyOmitted = (name: string): string => {
-    if (keptDown.includes(name)) return 'left down by the scenario';
-    return absent.includes(name) ? 'never started' : 'learner';
-  };
+  const omitted = whyOmitted(run);
+  const members = votersAt(run, Infinity).filter((name) => !omitted.has(name));
   const finals = finalStates(run).filter(({ member }) => members.includes(member));
-  const counts = { members: members.length, finalStates: finals.length };
   const missing = members.filter((name) => !finals.some(({ member }) => member === name));
-  const down = missing.flatMap((member) => {
-    const last = states.get(member);
-    return last && isDown(last.state) ? last : [];
-  });
+  const absences = judgeAbsences(run, missing, [...omitted.keys()]);
+  const comparison = compare(run, finals);
+  const [first] = finals;
+  const others = [...omitted].map(([name, why]) => `${name} (${why})`);
+  if ((first?.members?.length ?? 0) > membersAt(run, Infinity).length)
+    others.push('members that drill does not know');
+  const unlisted = finals.some(({ notListed }) => notListed) ? ['users', 'leases'] : [];
+  const unhashed = finals.some(({ onlyOwnKeys }) => onlyOwnKeys)
+    ? ['keys outside drill/ (too large to hash)']
+    : [];
+  const apart = listed([...others, ...unhashed, ...unlisted]);
+  const findings = {
+    violations: [
+      ...absences.violations,
+      ...(first === undefined && !wasCutShort(run) ? refusedWrites(run) : []),
+      ...absences.hanging,
+      ...comparison.violations,
+    ],
+    gaps: [
+      ...absences.gaps,
+      first === undefined && missing.length === 0 && 'No final state was recorded',
+      ...comparison.gaps,
+    ],
+    counts: { members: members.length, finalStates: finals.length },
+    held: `All ${others.length === 0 ? 'members' : 'other members'} agree at revision ${first?.hashRevision ?? first?.revision}${apart && `. Not compared: ${apart}`}`,
+  };
+  const skipped = `The cluster has only one member${others.length === 0 ? '' : ' to compare'}`;
+  return members.length > 1 ? findings : { ...findings, skipped };
+}
+
+/** The members that are not compared, each with the reason. */
+function whyOmitted(run: RecordedRun): Map<string, string> {
+  const [voters, down, absent] = [votersAt(run, Infinity), leftDown(run), neverStarted(run)];
+  return new Map(
+    membersAt(run, Infinity).flatMap((name): [string, string][] => {
+      if (down.includes(name)) return [[name, 'left down by the scenario']];
+      if (absent.includes(name)) return [[name, 'never started']];
+      return voters.includes(name) ? [] : [[name, 'learner']];
+    }),
+  );
+}
+
+/** Judges the voters that have no final state, and the learners that exited. */
+function judgeAbsences(run: RecordedRun, missing: readonly string[], omitted: readonly string[]) {
+  const states = statesWhenAsked(run);
+  const down = missing
+    .flatMap((name) => states.get(name) ?? [])
+    .filter(({ state }) => isDown(state));
   const unasked = missing.filter((name) => !down.some(({ member }) => member === name));
-  const revisions = isExternal(run)
-    ? []
-    : disagreement(finals, (state) => `at revision ${state.revision}`);
-  const hashed = finals.filter(({ hash }) => hash !== undefined);
-  const hashes = differentHashes(hashed);
   // What drill itself had stopped could not return.
-  const isCut = wasCutShort(run);
   const left = down.filter(
     (last) =>
-      isCut || isStopByOthers(run, last) || (wasAbandoned(run) && wasBroughtDown(run, last)),
+      wasCutShort(run) ||
+      isStopByOthers(run, last) ||
+      (wasAbandoned(run) && wasBroughtDown(run, last)),
   );
+  // On an external cluster, `members-survive` looks at learners.
+  const crashed = (isExternal(run) ? [] : omitted)
+    .flatMap((name) => states.get(name) ?? [])
+    .filter((last) => !wasBroughtDown(run, last) && !couldNotJoin(run, last));
   const tell = (last: StateChange): string => {
     if (isStopByOthers(run, last))
       return `${last.member} was not compared: it exited without an error, as if somebody else had stopped it`;
     const reason = last.detail === undefined ? '' : `: ${exitReason(last.detail)}`;
     return `${last.member} was down ${left.includes(last) ? 'when the run was stopped' : 'at the end'} (${last.state}${reason})`;
   };
-  const readMs = Math.max(0, ...finals.map(({ t }) => t));
-  // On a machine that stalls, members are read only once, at different moments.
-  const apartAtOnce = (message: string): Violation =>
-    tooLate(message, {
-      sinceMs: readMs - agreeWithinMs,
-      tookMs: agreeWithinMs,
-      limitMs: agreeWithinMs / 2,
-    });
-  const incomparable = hashes.length === 0 ? undefined : whyIncomparable(run, hashed);
-  const [first] = finals;
-  const others = membersAt(run, Infinity)
-    .filter((name) => !members.includes(name))
-    .map((name) => `${name} (${whyOmitted(name)})`);
-  if ((first?.members?.length ?? 0) > membersAt(run, Infinity).length)
-    others.push('members that drill does not know');
-  // On an external cluster, `members-survive` looks at learners.
-  const crashed = membersAt(run, Infinity).flatMap((name) => {
-    const last = members.includes(name) || isExternal(run) ? undefined : states.get(name);
-    return last?.state === 'exited' && !wasBroughtDown(run, last) && !couldNotJoin(run, last)
-      ? last
-      : [];
-  });
-  const omitted = [
-    ...others,
-    ...(finals.some(({ onlyOwnKeys }) => onlyOwnKeys)
-      ? ['keys outside drill/ (too large to hash)']
-      : []),
-    ...(finals.some(({ notListed }) => notListed) ? ['users', 'leases'] : []),
-  ];
-  const apart = omitted.length === 0 ? '' : `. Not compared: ${listed(omitted)}`;
-  const listedVoters = first?.members?.filter((each) => !each.endsWith(' learner')).length ?? 0;
-  const known = new Set([...voters, ...absent]).size;
-  const findings = {
+  return {
     violations: [
       ...[...down, ...crashed].filter((last) => !left.includes(last)).map(tell),
       ...hiddenCrashes(run),
-      ...(first === undefined && !isCut ? refusedWrites(run) : []),
-      ...(down.length === 0 ? neverRecovered(run, unasked) : []),
+    ],
+    hanging: down.length === 0 ? neverRecovered(run, unasked) : [],
+    gaps: [...left.map(tell), ...unasked.map((member) => whyUnknown(run, member))],
+  };
+}
+
+function compare(run: RecordedRun, finals: readonly FinalState[]) {
+  const revisions = isExternal(run)
+    ? []
+    : disagreement(finals, (state) => `at revision ${state.revision}`);
+  const hashed = finals.filter(({ hash }) => hash !== undefined);
+  const incomparable = differentHashes(hashed).length > 0 && whyIncomparable(run, hashed);
+  const readMs = Math.max(0, ...finals.map(({ t }) => t));
+  // On a machine that stalls, members are read only once, at different moments.
+  const apartAtOnce = (message: string): Violation =>
+    tooLate(message, { startMs: readMs - agreeWithinMs, endMs: readMs }, agreeWithinMs / 2);
+  const listedVoters = finals[0]?.members?.filter((each) => !each.endsWith(' learner')).length ?? 0;
+  const known = votersAt(run, Infinity).length;
+  return {
+    violations: [
       ...revisions.map(apartAtOnce),
       // Hashes of different revisions differ by nature.
       ...(revisions.length === 0 ? comparable(run, hashed).flatMap(differentHashes) : []),
@@ -128,19 +150,12 @@ function judge(run: RecordedRun): Findings {
         .map(({ member }) => apartAtOnce(`${member} was unhealthy at the end`)),
     ],
     gaps: [
-      ...left.map(tell),
-      ...unasked.map((member) => whyUnknown(run, member)),
-      first === undefined && missing.length === 0 && 'No final state was recorded',
       ...notCompared(finals),
       listedVoters > known &&
         `etcd lists ${listedVoters} voters at the end, but drill knows only ${known}: members were added during the run`,
-      incomparable !== undefined && `Hashes cannot be compared: ${incomparable}`,
+      incomparable && `Hashes cannot be compared: ${incomparable}`,
     ],
-    counts,
-    held: `All ${others.length === 0 ? 'members' : 'other members'} agree at revision ${first?.hashRevision ?? first?.revision}${apart}`,
   };
-  const skipped = `The cluster has only one member${others.length === 0 ? '' : ' to compare'}`;
-  return members.length > 1 ? findings : { ...findings, skipped };
 }
 
 type StateChange = JournalEventOf<'member.state'>;
@@ -173,13 +188,13 @@ function statesWhenAsked(run: RecordedRun): ReadonlyMap<string, StateChange> {
 
 /** Without a final write there is no final state. Once nothing is broken any more, etcd must accept one. */
 function refusedWrites(run: RecordedRun): Violation[] {
-  const [gap] = writeGaps(run, [{ startMs: 0, endMs: Infinity }], quorumStopped(run));
-  if (gap?.outage === undefined || brokenOffIn(run)) return [];
-  const { startMs, endMs, possibleMs } = gap.outage;
-  const sinceMs = Math.max(possibleMs, ...faultsOf(run).map(({ overMs }) => overMs));
-  const message = `The cluster accepted no writes at the end: clients tried for ${formatDuration(endMs - startMs)} after the last one ${atTime(startMs)}`;
-  const late = { sinceMs, tookMs: endMs - sinceMs, limitMs: lastWriteWithinMs };
-  return late.tookMs > late.limitMs ? [tooLate(message, late)] : [];
+  const { outage } = writeGaps(run, [{ startMs: 0, endMs: Infinity }])[0] ?? {};
+  if (outage === undefined || brokenOffIn(run)) return [];
+  const broken = [...withoutQuorum(run), ...faultsOf(run).map(spanOf)];
+  const sound = without(outage, broken).find(({ endMs }) => endMs === outage.endMs);
+  if (sound === undefined || lengthOf(sound) <= lastWriteWithinMs) return [];
+  const message = `The cluster accepted no writes at the end: clients tried for ${formatDuration(lengthOf(outage))} after the last one ${atTime(outage.startMs)}`;
+  return [tooLate(message, sound, lastWriteWithinMs)];
 }
 
 type FinalState = Observed<'final-state'>;
@@ -205,13 +220,13 @@ function whyUnknown(run: RecordedRun, member: string): string {
 
 /** Without a hash, members may have different data and still agree on everything else. */
 function notCompared(finals: readonly FinalState[]): string[] {
-  const without = finals.filter(({ hash }) => hash === undefined);
-  const [first] = without;
+  const unhashed = finals.filter(({ hash }) => hash === undefined);
+  const [first] = unhashed;
   if (first === undefined) return [];
   const { notHashed: reason = 'there is no hash of it' } = first;
   const remedy = isAboutUser(reason) ? '. Name a user with the role root' : '';
   return [
-    `The data of ${listed(without.map(({ member }) => member))} was not compared: ${reason}${remedy}`,
+    `The data of ${listed(unhashed.map(({ member }) => member))} was not compared: ${reason}${remedy}`,
   ];
 }
 

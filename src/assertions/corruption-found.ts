@@ -1,7 +1,9 @@
 import satisfies from 'semver/functions/satisfies.js';
+import { upAt } from '../facts/cluster.ts';
 import { faultsOf, rejectsSnapshot, repairedWal } from '../facts/faults.ts';
 import { wasCutShort } from '../facts/load-end.ts';
 import { whenReplaced } from '../facts/replaced-files.ts';
+import { lengthOf } from '../facts/span.ts';
 import { brokenOffIn, type Step } from '../facts/steps.ts';
 import { versionAt } from '../facts/versions.ts';
 import { formatDuration } from '../lib/duration.ts';
@@ -11,10 +13,7 @@ import { eventsOf, observed, type RecordedRun } from '../record/journal/recorded
 import type { Violation } from '../record/verdict.ts';
 import { defineCheck, type Findings, measurement } from './assertion.ts';
 import { exitReason, isAboutDamage, isAboutSystem } from './evidence/exit-reason.ts';
-import { upAt } from '../facts/quorum-spans.ts';
-import { tooLate } from './evidence/stalls.ts';
-
-const damages = ['bit-flip', 'truncate'];
+import { tooLate } from './time/late.ts';
 
 /**
  * After each verified damage to a member's files, etcd must exit because of it, reject or repair the file, or raise the alarm
@@ -28,7 +27,7 @@ export const corruptionFound = defineCheck(
 );
 
 function judge(run: RecordedRun): Findings {
-  const injections = faultsOf(run).filter(({ name }) => damages.includes(name));
+  const injections = faultsOf(run).filter(({ traits }) => traits.has('corrupts-data'));
   if (injections.length === 0) return { skipped: 'No data file was damaged' };
   const gaps: string[] = [];
   const unnoticed: Violation[] = [];
@@ -104,8 +103,7 @@ function whyUntold(run: RecordedRun, member: string, title: string, t: number): 
 function neverDetected(title: string, waited: Step | undefined): Violation {
   const message = `etcd never detected "${title}"`;
   if (waited === undefined) return { message };
-  const tookMs = waited.endMs - waited.startMs;
-  return tooLate(message, { sinceMs: waited.startMs, tookMs, limitMs: tookMs / 2 });
+  return tooLate(message, waited, lengthOf(waited) / 2);
 }
 
 /** Whether there was an alarm for which the scenario recorded no member. */

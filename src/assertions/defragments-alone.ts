@@ -1,19 +1,20 @@
 import { z } from 'zod';
-import { formatDuration } from '../lib/duration.ts';
-import { acknowledgedWrite } from '../record/history/operation.ts';
-import { eventsOf, observed, type RecordedRun } from '../record/journal/recorded-run.ts';
-import type { Measurement } from '../record/verdict.ts';
-import { amount } from '../lib/format.ts';
-import { defineCheck, durationOption, type Findings, measurement } from './assertion.ts';
 import { votersAt } from '../facts/cluster.ts';
 import { electionsOf, wasAskedFor } from '../facts/elections.ts';
-import { faultsOf } from '../facts/faults.ts';
-import { otherStops } from './evidence/other-stops.ts';
-import { leaderAfter, settlesWithinMs } from './evidence/phase-leader.ts';
-import { withoutCrashes } from './evidence/without-quorum.ts';
-import { type Defragmentation, defragmentations } from './evidence/defragmentations.ts';
+import { faultsOf, spanOf } from '../facts/faults.ts';
+import { stopsByDrill } from '../facts/hindrances.ts';
 import { isCompaction, isServed, whyRejected } from '../facts/is-served.ts';
-import { isOutOfSpace } from '../facts/write-gaps.ts';
+import { lasting, lengthOf, overlapMs, overlaps } from '../facts/span.ts';
+import { segmentAt } from '../facts/timeline.ts';
+import { isOutOfSpace } from '../facts/writes.ts';
+import { formatDuration } from '../lib/duration.ts';
+import { amount } from '../lib/format.ts';
+import { acknowledgedWrite, type Operation } from '../record/history/operation.ts';
+import { eventsOf, observed, type RecordedRun } from '../record/journal/recorded-run.ts';
+import type { Measurement } from '../record/verdict.ts';
+import { defineCheck, durationOption, type Findings, measurement } from './assertion.ts';
+import { type Defragmentation, defragmentations } from './evidence/defragmentations.ts';
+import { settlesWithinMs } from './time/timeouts.ts';
 
 const options = z.strictObject({ others: durationOption });
 
@@ -70,18 +71,18 @@ function judge(run: RecordedRun, { others: boundMs }: z.output<typeof options>):
   if (all.length === 0)
     return unknown.length > 0 ? { gaps: unknown } : { skipped: 'No defragmentation was recorded' };
   // Until one of its later defragmentations has ended.
-  const mayBeBusy = (member: string, { endedMs }: Defragmentation): boolean => {
-    const lastStartOf = (some: readonly Pick<Defragmentation, 'member' | 'startedMs'>[]): number =>
+  const mayBeBusy = (member: string, { endMs }: Defragmentation): boolean => {
+    const lastStartOf = (some: readonly Pick<Defragmentation, 'member' | 'startMs'>[]): number =>
       Math.max(
-        ...some.flatMap((own) =>
-          own.member === member && own.startedMs < endedMs ? own.startedMs : [],
-        ),
+        ...some.flatMap((own) => (own.member === member && own.startMs < endMs ? own.startMs : [])),
       );
-    return lastStartOf(unended) > lastStartOf(all);
+    return (
+      lastStartOf(unended.map((each) => ({ ...each, startMs: each.startedMs }))) > lastStartOf(all)
+    );
   };
   const looked = askedDuring(run, all, boundMs);
   const members = looked.flatMap(({ done, byMember, unsent }) =>
-    votersAt(run, done.startedMs)
+    votersAt(run, done.startMs)
       .filter((member) => member !== done.member)
       .filter((member) => !mayBeBusy(member, done))
       .map((member) => ({
@@ -121,15 +122,15 @@ function judge(run: RecordedRun, { others: boundMs }: z.output<typeof options>):
         message: `${member} took ${formatDuration(tookMs)} to answer while ${done.member} was defragmented (limit ${formatDuration(boundMs)})`,
         moments: [startOf(done)],
         unlessStalled: {
-          fromMs: done.startedMs - tookMs,
-          toMs: done.endedMs + tookMs,
+          fromMs: done.startMs - tookMs,
+          toMs: done.endMs + tookMs,
           forMs: tookMs - boundMs,
         },
       })),
       ...refusing.map(({ done, member, refused, requests = 0 }) => ({
         message: `${member} could not serve ${refused} of ${amount(requests, 'request')} while ${done.member} was defragmented`,
         moments: [startOf(done)],
-        unlessStalled: { fromMs: done.startedMs, toMs: done.endedMs, forMs: boundMs },
+        unlessStalled: { fromMs: done.startMs, toMs: done.endMs, forMs: boundMs },
       })),
     ],
     gaps: [
@@ -163,31 +164,29 @@ function disturbance(
   aroundMs: number,
 ): string | undefined {
   const faults = faultsOf(run)
-    .filter(({ cause }) => cause !== 'clock-skew')
-    .map((fault) => ({ ...fault, revertedMs: fault.overMs }));
+    .filter(({ traits }) => !traits.has('skews-clock'))
+    .map((fault) => ({ title: fault.title, ...spanOf(fault) }));
   // Elections and membership changes can drop writes. An unplanned election after the start is no excuse,
   // because the defragmentation may have caused it.
   const changes = [
     ...electionsOf(run)
-      .filter((election) => election.t <= done.startedMs || wasAskedFor(run, election))
+      .filter((election) => election.t <= done.startMs || wasAskedFor(run, election))
       .map(({ t, member }) => ({ t, title: `the election of ${member}` })),
     ...eventsOf(run, 'membership').map(({ t, member }) => ({
       t,
       title: `the change of membership of ${member}`,
     })),
-  ].map(({ t, title }) => ({ title, injectingMs: t, revertedMs: t + settlesWithinMs(run) }));
-  return [...faults, ...changes, ...otherStops(withoutCrashes(run), [])].find(
-    ({ injectingMs, revertedMs }) =>
-      injectingMs <= done.endedMs + aroundMs && done.startedMs - aroundMs <= revertedMs,
-  )?.title;
+  ].map(({ t, title }) => ({ title, ...lasting(t, settlesWithinMs(run)) }));
+  const around = { startMs: done.startMs - aroundMs, endMs: done.endMs + aroundMs };
+  return [...faults, ...changes, ...stopsByDrill(run)].find((each) => overlaps(each, around))
+    ?.title;
 }
 
 const coversMost = (one: Defragmentation, other: Defragmentation): boolean =>
-  Math.min(one.endedMs, other.endedMs) - Math.max(one.startedMs, other.startedMs) >
-  (other.endedMs - other.startedMs) / 2;
+  overlapMs(one, other) > lengthOf(other) / 2;
 
-const startOf = ({ startedMs, member }: Defragmentation) => ({
-  t: startedMs,
+const startOf = ({ startMs, member }: Defragmentation) => ({
+  t: startMs,
   member,
   text: 'defragmentation starts',
 });
@@ -206,14 +205,12 @@ function askedDuring(
     unsent: new Map<string, number>(),
   }));
   const leaders = all.filter(
-    ({ member, startedMs }) => leaderAfter(run, startedMs, undefined).leader === member,
+    ({ member, startMs }) => segmentAt(run, startMs)?.reign?.member === member,
   );
   for (const operation of run.history.operations()) {
     if (isCompaction(operation)) continue;
     const { request, invokedMs, returnedMs, outcome } = operation;
-    const met = looked.filter(
-      ({ done }) => invokedMs < done.endedMs && returnedMs > done.startedMs,
-    );
+    const met = looked.filter(({ done }) => invokedMs < done.endMs && returnedMs > done.startMs);
     const firstWait = met.find(
       ({ done }) => done.member === operation.member || leaders.includes(done),
     );
@@ -225,44 +222,47 @@ function askedDuring(
     }
     // Waiting that the member's own defragmentation explains does not count for another one.
     const ownMs = Math.min(
-      ...met.filter(({ done }) => done.member === member).map(({ done }) => done.startedMs),
+      ...met.filter(({ done }) => done.member === member).map(({ done }) => done.startMs),
     );
     for (const { done, byMember } of met) {
-      const untilMs = done.member === member ? returnedMs : Math.min(returnedMs, ownMs);
-      const asked = byMember.get(member) ?? {
-        requests: 0,
-        refused: 0,
-        tookMs: 0,
-        waitedMs: 0,
-        rejected: [],
-      };
+      const asked = byMember.get(member) ?? noAnswers();
       byMember.set(member, asked);
-      const why = whyRejected(operation);
-      if (why !== undefined) asked.rejected.push(why);
-      const { sincePrompt } = asked;
-      const tallies =
-        sincePrompt && sincePrompt.fromMs <= invokedMs ? [asked, sincePrompt] : [asked];
-      for (const tally of tallies) {
-        tally.requests += 1;
-        // People defragment a full database, which refuses puts until its alarm is disarmed.
-        if (ownMs === Infinity && !isServed(outcome) && !isOutOfSpace(operation))
-          tally.refused += 1;
-        tally.tookMs = Math.max(tally.tookMs, untilMs - invokedMs);
-      }
-      if (acknowledgedWrite(operation) && returnedMs - invokedMs <= boundMs)
-        asked.sincePrompt ??= { fromMs: returnedMs, requests: 0, refused: 0, tookMs: 0 };
-      asked.waitedMs = Math.max(asked.waitedMs, done.startedMs - invokedMs);
+      const untilMs = done.member === member ? returnedMs : Math.min(returnedMs, ownMs);
+      note(asked, operation, { tookMs: untilMs - invokedMs, isExcused: ownMs < Infinity, boundMs });
+      asked.waitedMs = Math.max(asked.waitedMs, done.startMs - invokedMs);
     }
   }
   return looked;
 }
 
+const noAnswers = (): Asked => ({ requests: 0, refused: 0, tookMs: 0, waitedMs: 0, rejected: [] });
+
+function note(
+  asked: Asked,
+  operation: Operation,
+  { tookMs, isExcused, boundMs }: { tookMs: number; isExcused: boolean; boundMs: number },
+): void {
+  const { invokedMs, returnedMs, outcome } = operation;
+  const why = whyRejected(operation);
+  if (why !== undefined) asked.rejected.push(why);
+  const { sincePrompt } = asked;
+  const tallies = sincePrompt && sincePrompt.fromMs <= invokedMs ? [asked, sincePrompt] : [asked];
+  for (const tally of tallies) {
+    tally.requests += 1;
+    // People defragment a full database, which refuses puts until its alarm is disarmed.
+    if (!isExcused && !isServed(outcome) && !isOutOfSpace(operation)) tally.refused += 1;
+    tally.tookMs = Math.max(tally.tookMs, tookMs);
+  }
+  if (acknowledgedWrite(operation) && returnedMs - invokedMs <= boundMs)
+    asked.sincePrompt ??= { fromMs: returnedMs, requests: 0, refused: 0, tookMs: 0 };
+}
+
 function costs({ done, byMember }: Meanwhile): (Measurement | false)[] {
-  const { member, startedMs, endedMs } = done;
+  const { member, startMs, endMs } = done;
   const own = byMember.get(member)?.tookMs;
   const name = `defragment.${member}`;
   return [
-    measurement(name, `Defragmentation of ${member}`, endedMs - startedMs),
+    measurement(name, `Defragmentation of ${member}`, endMs - startMs),
     own !== undefined && measurement(`${name}.wait`, `Longest wait on ${member} meanwhile`, own),
   ];
 }

@@ -1,21 +1,21 @@
 import { z } from 'zod';
 import { mayHaveUndoneMore, undoneWrites } from '../facts/objects.ts';
-import { lengthOf } from '../facts/write-gaps.ts';
+import { lengthOf } from '../facts/span.ts';
 import { formatDuration } from '../lib/duration.ts';
-import { epochTitle, epochsOf, type Epoch } from '../record/history/epoch.ts';
+import { amount } from '../lib/format.ts';
+import { type Epoch, epochsOf, epochTitle } from '../record/history/epoch.ts';
 import type { RecordedRun } from '../record/journal/recorded-run.ts';
 import type { Measurement, Violation } from '../record/verdict.ts';
-import { amount } from '../lib/format.ts';
 import { atLeastIf, defineCheck, durationOption, type Findings, measurement } from './assertion.ts';
 import { rpoMs, tellLeftBehind, violationsOf } from './evidence/left-behind.ts';
 import { startsForObjects } from './evidence/reused-revisions.ts';
-import { surveyWrites, type Survey } from './evidence/survey-writes.ts';
-import { tooLate } from './evidence/stalls.ts';
+import { type Survey, surveyWrites } from './evidence/survey-writes.ts';
 import {
   hasFailedPowerCut,
   hasUncheckedPowerCut,
   unjudgedPowerCuts,
 } from './survives-power-cuts.ts';
+import { tooLate } from './time/late.ts';
 
 /**
  * The loss that a drill allows when it restores a snapshot or forces a new cluster: none, every write after
@@ -112,8 +112,11 @@ function beyond({ behind }: Survey, allowed: Allowed): Violation[] {
   const tookMs = rpoMs(behind);
   const why = `this drill allows losing the last ${formatDuration(allowed.within)}, not ${formatDuration(tookMs)}`;
   // A backup gets older while the machine is stalled.
-  const late = { sinceMs: behind.goneUntilMs - tookMs, tookMs, limitMs: allowed.within };
-  return violationsOf(behind, why).map((each) => ({ ...each, ...tooLate(each.message, late) }));
+  const lost = { startMs: behind.goneUntilMs - tookMs, endMs: behind.goneUntilMs };
+  return violationsOf(behind, why).map((each) => ({
+    ...each,
+    ...tooLate(each.message, lost, allowed.within),
+  }));
 }
 
 type UndoneObjects = ReturnType<typeof undoneWrites>;
@@ -129,7 +132,7 @@ function objectsBeyond(objects: UndoneObjects, allowed: Allowed): Violation[] {
   if (allowed === 'none') return [{ message: `${told} no loss` }];
   const [tookMs, limitMs] = [lengthOf(longest), allowed.within];
   const message = `${told} losing the last ${formatDuration(limitMs)}, not ${formatDuration(tookMs)}`;
-  return tookMs > limitMs ? [tooLate(message, { sinceMs: longest.startMs, tookMs, limitMs })] : [];
+  return tookMs > limitMs ? [tooLate(message, longest, limitMs)] : [];
 }
 
 const titled = (

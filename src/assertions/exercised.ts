@@ -1,22 +1,21 @@
-import { sum } from 'simple-statistics';
 import { z } from 'zod';
 import { absences, absentMs } from '../facts/absences.ts';
-import { quorum } from '../facts/quorum.ts';
+import { votersAt } from '../facts/cluster.ts';
 import { reducedLoad } from '../facts/external.ts';
-import { faultsOf, type Fault } from '../facts/faults.ts';
+import { type Fault, faultsOf } from '../facts/faults.ts';
 import { idleMs } from '../facts/idle.ts';
 import { sendingEndMs } from '../facts/load-end.ts';
+import { quorum } from '../facts/quorum.ts';
+import { outOfReach, withoutQuorum } from '../facts/service.ts';
+import { lengthOf, overlaps, totalMs, without } from '../facts/span.ts';
 import { stalledMs } from '../facts/stalled.ts';
-import { lengthOf, partsOutside } from '../facts/write-gaps.ts';
 import { type Duration, durationMs, formatDuration } from '../lib/duration.ts';
+import { amount } from '../lib/format.ts';
 import { acknowledgedWrite } from '../record/history/operation.ts';
 import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
-import { amount } from '../lib/format.ts';
 import { defineCheck, durationOption, type Findings, measurement } from './assertion.ts';
-import { votersAt } from '../facts/cluster.ts';
 import { fsyncTimes } from './evidence/fsync-times.ts';
-import { butStalled } from './evidence/stalls.ts';
-import { outOfReach, quorumCut, quorumStopped } from './evidence/without-quorum.ts';
+import { butStalled } from './time/excuses.ts';
 
 /** How long a fault lasts unless the run asks for less. */
 const usualMs = 10_000;
@@ -60,11 +59,10 @@ function judge(
   const writes = Math.ceil(writesDuringFault / reducedLoad(run));
   const requiredMs = Math.min(faultLasted, askedHoldMs(run) ?? Infinity);
   const { total, during, meanwhile } = acknowledged(run, windows);
-  const lost = [...quorumCut(run), ...quorumStopped(run), ...outOfReach(run)];
+  const lost = [...withoutQuorum(run), ...outOfReach(run)];
   const keepsQuorum = ({ injectedMs, endsMs }: Fault): boolean => {
-    const { interrupted, last } = partsOutside(lost, injectedMs, endsMs);
-    const keptMs = sum([...interrupted, last].map((part) => Math.max(0, lengthOf(part))));
-    return keptMs >= keptShare * (endsMs - injectedMs);
+    const active = { startMs: injectedMs, endMs: endsMs };
+    return totalMs(without(active, lost)) >= keptShare * lengthOf(active);
   };
   const gaps = windows.flatMap((window, index) =>
     shortcomings(run, window, during[index] ?? 0, keepsQuorum(window), {
@@ -180,24 +178,26 @@ function shortcomings(
 
 /** Names a stall, or slow disks of most voters that no fault caused. */
 function butSlowMachine(run: RecordedRun, fault: Fault): string {
-  const { injectedMs: fromMs, endsMs: toMs } = fault;
-  const stalled = stalledMs(run, fromMs, toMs);
+  const active = { startMs: fault.injectedMs, endMs: fault.endsMs };
+  const stalled = stalledMs(run, active);
   if (stalled > 0) return butStalled(stalled);
-  const meanwhile = faultsOf(run).filter((each) => each.injectedMs < toMs && fromMs < each.endsMs);
+  const meanwhile = faultsOf(run).filter((each) =>
+    overlaps({ startMs: each.injectedMs, endMs: each.endsMs }, active),
+  );
   if (meanwhile.some(slowsSyncs)) return '';
-  const voters = votersAt(run, fromMs);
+  const voters = votersAt(run, active.startMs);
   const slowMs =
     voters
-      .map((member) => fsyncTimes(run, member, { fromMs, toMs })?.slowMs ?? 0)
+      .map((member) => fsyncTimes(run, member, active)?.slowMs ?? 0)
       .toSorted((one, other) => other - one)[quorum(voters.length) - 1] ?? 0;
-  const share = Math.min(1, slowMs / (toMs - fromMs));
+  const share = Math.min(1, slowMs / lengthOf(active));
   return share >= slowShare
     ? `, but the disks were slow: most members spent at least ${Math.floor(100 * share)}% of that time in slow WAL syncs`
     : '';
 }
 
-const slowsSyncs = ({ loadsHost, name }: Fault): boolean =>
-  loadsHost || /^(?:disk|pool|cpu|memory)-/.test(name);
+const slowsSyncs = ({ loadsHost, traits }: Fault): boolean =>
+  loadsHost || traits.has('slows') || traits.has('may-end-etcd');
 
 const lasted = (run: RecordedRun, fault: Fault): number =>
   Math.max(0, fault.endsMs - fault.injectedMs - absentMs(run, fault));

@@ -46,9 +46,9 @@ function judge(run: RecordedRun, { fault, times }: z.output<typeof options>): Fi
     ({ targets, endsMs }) =>
       targets.includes(member) && beside.injectingMs <= endsMs && endsMs <= on.injectingMs,
   );
-  const before = fsyncTimes(run, member, { fromMs: 0, toMs: first.injectingMs });
+  const before = fsyncTimes(run, member, { startMs: 0, endMs: first.injectingMs });
   const [spared, struck] = [beside, on].map(({ injectedMs, endsMs }) =>
-    fsyncTimes(run, member, { fromMs: injectedMs, toMs: endsMs }),
+    fsyncTimes(run, member, { startMs: injectedMs, endMs: endsMs }),
   );
   const found = {
     counts: { syncsBeside: spared?.syncs ?? 0, syncsOn: struck?.syncs ?? 0 },
@@ -63,28 +63,32 @@ function judge(run: RecordedRun, { fault, times }: z.output<typeof options>): Fi
     const gaps = doubts.length > 0 ? doubts : [`${member} reported no WAL syncs during one of the faults`]; // oxfmt-ignore
     return { ...found, gaps, held: '' };
   }
+  return { ...found, ...compare(run, { before, spared, struck }, times) };
+}
+
+interface Compared {
+  readonly before: FsyncTimes | undefined;
+  readonly spared: FsyncTimes;
+  readonly struck: FsyncTimes;
+}
+
+function compare(run: RecordedRun, { before, spared, struck }: Compared, times: number): Findings {
   const seen = struck.p99Ms / spared.p99Ms;
   const held = `WAL syncs about ${seen.toFixed(1)}× slower on a busy disk (expected ${times}×): p99 ${at(struck)}, not ${at(spared)}`;
+  const unknown = (why: string): Findings => ({ gaps: [`${held}, ${why}`] });
   const [least, most] = [struck.overMs / spared.atMostMs, struck.atMostMs / spared.overMs];
-  if (least >= times) return { ...found, held };
-  if (before !== undefined && before.p99Ms > slowMs) {
-    const slow = `${held}, but ${at(before)} even without load: the disk is too slow to compare`;
-    return { ...found, gaps: [slow], held: '' };
-  }
-  if (before !== undefined && spared.p99Ms < times * before.p99Ms) {
-    const weak = `${held}, and ${at(before)} without load: the load is too weak to compare the disks`;
-    return { ...found, gaps: [weak], held: '' };
-  }
-  if (struck.atMostMs === Infinity) {
-    const unknown = `${held}, but etcd does not measure how much longer than ${at(struck)} syncs took`;
-    return { ...found, gaps: [unknown], held: '' };
-  }
-  if (most > times) {
-    const coarse = `${held}, but etcd measures no finer than between ${least.toFixed(1)}× and ${most.toFixed(1)}×`;
-    return { ...found, gaps: [coarse], held: '' };
-  }
-  if (wasCutShort(run)) return { ...found, gaps: [`${held}, but the run was stopped`], held: '' };
-  return { ...found, violations: [held], held };
+  if (least >= times) return { held };
+  if (before !== undefined && before.p99Ms > slowMs)
+    return unknown(`but ${at(before)} even without load: the disk is too slow to compare`);
+  if (before !== undefined && spared.p99Ms < times * before.p99Ms)
+    return unknown(`and ${at(before)} without load: the load is too weak to compare the disks`);
+  if (struck.atMostMs === Infinity)
+    return unknown(`but etcd does not measure how much longer than ${at(struck)} syncs took`);
+  if (most > times)
+    return unknown(
+      `but etcd measures no finer than between ${least.toFixed(1)}× and ${most.toFixed(1)}×`,
+    );
+  return wasCutShort(run) ? unknown('but the run was stopped') : { violations: [held] };
 }
 
 const at = ({ p99Ms }: FsyncTimes): string => formatDuration(Math.round(p99Ms));

@@ -1,14 +1,13 @@
 import { z } from 'zod';
+import { membersAt, upAt, votersAt } from '../facts/cluster.ts';
+import { type Fault, faultsOf, mayAct } from '../facts/faults.ts';
 import { quorum } from '../facts/quorum.ts';
-import { upAt } from '../facts/quorum-spans.ts';
-import { faultsOf, type Fault, mayAct, slowsTargets } from '../facts/faults.ts';
+import { segmentsIn } from '../facts/timeline.ts';
 import { formatDuration } from '../lib/duration.ts';
 import { listed } from '../lib/listed.ts';
 import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
 import { defineCheck, durationOption, type Findings, measurement, worst } from './assertion.ts';
-import { effectAt, membersAt, votersAt } from '../facts/cluster.ts';
 import { type FsyncTimes, fsyncTimes } from './evidence/fsync-times.ts';
-import { backoffEndMs } from './evidence/lossy.ts';
 
 const options = z.strictObject({
   p99: durationOption,
@@ -47,8 +46,8 @@ function judgeFault(
   const firstMs = Math.min(...faultsOf(run).map((fault) => fault.injectingMs));
   const times = members.map((member) => ({
     member,
-    before: fsyncTimes(run, member, { fromMs: 0, toMs: firstMs }),
-    during: fsyncTimes(run, member, { fromMs: injectedMs, toMs: endsMs }),
+    before: fsyncTimes(run, member, { startMs: 0, endMs: firstMs }),
+    during: fsyncTimes(run, member, { startMs: injectedMs, endMs: endsMs }),
   }));
   // A member that could sync nothing, or did not answer, is slower than any that did.
   const slowestOf = (paces: readonly Pace[]): Pace | undefined => {
@@ -92,7 +91,7 @@ function judgeFault(
     times.map(({ member, during }) => ({
       member,
       ...always(during === undefined ? Infinity : 0),
-      ...fsyncTimes(run, member, { fromMs: injectedMs, toMs: endsMs, calm: true }),
+      ...fsyncTimes(run, member, { startMs: injectedMs, endMs: endsMs }, { calm: true }),
     })),
   );
   const unlessStalled = { fromMs: injectedMs, toMs: endsMs, forMs: slowest.p99Ms - boundMs };
@@ -135,7 +134,9 @@ function unmeasured(run: RecordedRun, window: Fault, times: Times, boundMs: numb
   const hindered = [
     ...awayDuring(run, window),
     ...faultsOf(run)
-      .filter((fault) => slowsTargets(fault) && mayAct(fault, window.injectedMs, window.endsMs))
+      .filter(
+        (fault) => fault.traits.has('slows') && mayAct(fault, window.injectedMs, window.endsMs),
+      )
       .flatMap(({ targets }) => targets),
   ];
   const up = upAt(run, window.injectedMs);
@@ -157,8 +158,8 @@ const hiddenStalls = (stalled: readonly string[]): string[] =>
 /** A stall is one sync among hundreds. */
 const isStalled = (run: RecordedRun, window: Fault, member: string): boolean =>
   faultsOf(run).some(
-    ({ cause, targets, injectedMs, endsMs }) =>
-      cause === 'disk-stall' &&
+    ({ traits, targets, injectedMs, endsMs }) =>
+      traits.has('stalls-disk') &&
       targets.includes(member) &&
       injectedMs < window.endsMs &&
       window.injectedMs < endsMs,
@@ -166,24 +167,10 @@ const isStalled = (run: RecordedRun, window: Fault, member: string): boolean =>
 
 /** Members that were down, cut off or behind a bad link for some of the time. */
 function awayDuring(run: RecordedRun, { injectedMs, endsMs }: Fault): string[] {
-  const isMeanwhile = (fromMs: number, toMs = fromMs): boolean =>
-    fromMs < endsMs && injectedMs < toMs;
-  const changed = eventsOf(run, 'member.state').filter(({ t }) => isMeanwhile(t));
-  const cutOff = faultsOf(run).flatMap((fault) => {
-    const cut = fault.cut ?? fault.flaps ?? fault.lossy;
-    const backMs = fault.naturalRevert ? backoffEndMs(fault) : fault.endsMs;
-    if (!isMeanwhile(fault.injectedMs, backMs)) return [];
-    if (!cut || cut.scope === 'client') return [];
-    // Which members a partial cut leaves out depends on who leads.
-    const later = eventsOf(run, 'leader').filter(
-      ({ t }) => fault.injectingMs < t && t < Math.min(backMs, endsMs),
-    );
-    return [cut, ...later.map(({ leader }) => ({ ...cut, leader }))].flatMap((each) => {
-      const { isolated, stranded, down } = effectAt(run, fault.injectingMs, each);
-      return [...isolated, ...stranded, ...down];
-    });
-  });
-  return [...new Set([...changed.map(({ member }) => member), ...cutOff])];
+  const away = segmentsIn(run, { startMs: injectedMs, endMs: endsMs }).flatMap(
+    ({ atWorst: { isolated, stranded, down } }) => [...isolated, ...stranded, ...down],
+  );
+  return [...new Set(away)];
 }
 
 type Pace = Pick<FsyncTimes, 'p99Ms' | 'overMs' | 'atMostMs'> & { readonly member: string };

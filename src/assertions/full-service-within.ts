@@ -1,18 +1,19 @@
 import { z } from 'zod';
 import { faultsOf } from '../facts/faults.ts';
+import { lengthOf } from '../facts/span.ts';
 import {
-  type Recovery,
   recoveriesOf,
+  type Recovery,
   recoveryParts,
   recoveryTimeMs,
   serviceAfter,
 } from '../facts/steps.ts';
 import { formatDuration } from '../lib/duration.ts';
+import { sentenceCase } from '../lib/format.ts';
 import type { RecordedRun } from '../record/journal/recorded-run.ts';
 import type { Measurement } from '../record/verdict.ts';
-import { sentenceCase } from '../lib/format.ts';
-import { defineCheck, type Findings, withinOption, measurement } from './assertion.ts';
-import { tooLate } from './evidence/stalls.ts';
+import { defineCheck, type Findings, measurement, withinOption } from './assertion.ts';
+import { tooLate } from './time/late.ts';
 
 /**
  * Recovery time (RTO) of each `stage.recovery`: from the start of the loss to the end of the last phase, or
@@ -48,21 +49,17 @@ function judge(run: RecordedRun, { within: boundMs }: z.output<typeof withinOpti
       ...failed
         .filter(({ violated }) => violated)
         .map(({ recovery, error }) => {
-          const tookMs = recovery.endMs - recovery.startMs;
           const message = `Recovery failed after ${told(recovery)}: ${error}`;
           // How long it waited is not recorded.
-          return tooLate(message, { sinceMs: recovery.startMs, tookMs, limitMs: tookMs / 2 });
+          return tooLate(message, recovery, lengthOf(recovery) / 2);
         }),
       ...late
         .filter((recovery) => !delayed.includes(recovery))
         .map((recovery) =>
           tooLate(
             `${recovery.isUnserved ? 'No write was acknowledged' : reached(recovery)} after ${told(recovery, bound)}`,
-            {
-              sinceMs: recovery.sinceMs,
-              tookMs: recoveryTimeMs(recovery),
-              limitMs: excusedUntilMs(recovery),
-            },
+            { startMs: recovery.sinceMs, endMs: recovery.endMs },
+            excusedUntilMs(recovery),
           ),
         ),
     ],

@@ -1,11 +1,16 @@
+import { contains, lengthOf } from '../facts/span.ts';
 import { formatDuration } from '../lib/duration.ts';
+import { amount } from '../lib/format.ts';
 import { listed } from '../lib/listed.ts';
 import { isLinearizableRead, isWrite } from '../record/history/operation.ts';
 import type { RecordedRun } from '../record/journal/recorded-run.ts';
 import type { Violation } from '../record/verdict.ts';
-import { amount } from '../lib/format.ts';
-import { describeOperation, defineCheck, type Findings } from './assertion.ts';
-import { type IsolatedOperation, isolationsOf, whileIsolated } from './evidence/isolation.ts';
+import { defineCheck, describeOperation, type Findings } from './assertion.ts';
+import {
+  type IsolatedOperation,
+  isolationsByFaults,
+  whileIsolated,
+} from './time/isolated-operations.ts';
 
 /** A request without an answer for this long counts as refused, even if the answer came after the heal. */
 const heldBackMs = 1000;
@@ -31,18 +36,16 @@ function judge(
   const counts = { writes: 0, reads: 0 };
   const violations: Violation[] = [];
   const refused = { write: new Set<string>(), read: new Set<string>() };
-  let unasked = isolationsOf(run).filter(({ startMs, endMs }) => endMs - startMs >= longMs);
+  let unasked = isolationsByFaults(run).filter((each) => lengthOf(each) >= longMs);
   for (const asked of operations) {
     const { request, member, invokedMs } = asked.operation;
-    const kind = isWrite(request) ? 'write' : isLinearizableRead(request) ? 'read' : undefined;
-    if (kind === undefined) continue;
+    if (!isWrite(request) && !isLinearizableRead(request)) continue;
+    const kind = isWrite(request) ? 'write' : 'read';
     if (asked.ending === 'ok') violations.push(violationOf(asked));
     if (!isEvidence(asked)) continue;
     counts[`${kind}s`] += 1;
     refused[kind].add(member);
-    unasked = unasked.filter(
-      (each) => each.member !== member || invokedMs < each.startMs || invokedMs >= each.endMs,
-    );
+    unasked = unasked.filter((each) => each.member !== member || !contains(each, invokedMs));
   }
   const untried = (kind: 'write' | 'read', name: string) => {
     const members = isolated.filter((member) => !refused[kind].has(member));
@@ -61,14 +64,14 @@ function judge(
   };
 }
 
-function violationOf({ operation, position, cut }: IsolatedOperation): Violation {
+function violationOf({ operation, position, isolation }: IsolatedOperation): Violation {
   const { member, request, invokedMs, returnedMs } = operation;
   const deed = isWrite(request) ? 'acknowledged a write' : 'answered a linearizable read';
   return {
-    message: `${member} ${deed} ${formatDuration(returnedMs - cut.injectedMs)} after it was isolated: ${describeOperation(operation, position)}, sent at ${formatDuration(invokedMs)}`,
+    message: `${member} ${deed} ${formatDuration(returnedMs - isolation.startMs)} after it was isolated: ${describeOperation(operation, position)}, sent at ${formatDuration(invokedMs)}`,
     operations: [position],
   };
 }
 
-const isEvidence = ({ operation, cut, ending }: IsolatedOperation): boolean =>
-  ending === 'pending' ? cut.endsMs - operation.invokedMs >= heldBackMs : ending !== 'unsent';
+const isEvidence = ({ operation, isolation, ending }: IsolatedOperation): boolean =>
+  ending === 'pending' ? isolation.endMs - operation.invokedMs >= heldBackMs : ending !== 'unsent';

@@ -1,12 +1,11 @@
-import { votersAt } from '../facts/cluster.ts';
+import type { Downtime } from '../facts/downtimes.ts';
+import { type QuorumSpan, quorumSpans } from '../facts/quorum-spans.ts';
 import { quorum } from '../facts/quorum.ts';
+import { lasting, lengthOf, overlaps, type Span } from '../facts/span.ts';
 import { formatDuration } from '../lib/duration.ts';
 import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
 import { atTime, defineCheck, type Findings, measurement } from './assertion.ts';
 import { wasRemoved } from './evidence/caused-exits.ts';
-import { onceAnswering } from './evidence/once-answering.ts';
-import { type QuorumSpan, quorumSpans } from '../facts/quorum-spans.ts';
-import { withoutStates } from './evidence/without-quorum.ts';
 
 /**
  * For drills that change the membership. A voter counts towards the quorum from the moment etcd
@@ -15,29 +14,24 @@ import { withoutStates } from './evidence/without-quorum.ts';
 export const keepsQuorum = defineCheck('keeps-quorum', 'A quorum of voters is always up', judge);
 
 function judge(run: RecordedRun): Findings {
-  // A voter may end before drill hears of its removal.
-  const events = run.events.filter(
-    (event) =>
-      event.type !== 'member.state' ||
-      !wasRemoved(run, event) ||
-      !votersAt(run, event.t).includes(event.member),
-  );
-  const started = withoutStates({ ...run, events }, ['starting']);
-  const spans = quorumSpans(started);
+  const counted = (part: (downtime: Downtime) => Span): QuorumSpan[] =>
+    quorumSpans(run, (downtime) => (hasLeft(run, downtime) ? lasting(0, 0) : part(downtime)));
+  const spans = counted(({ recordedMs, runningMs }) => ({ startMs: recordedMs, endMs: runningMs }));
   if (spans.length < 2) return { skipped: 'No voter joined, left or went down' };
   const lowest = spans.reduce((one, other) => (other.spare < one.spare ? other : one));
-  const certain = quorumSpans(untilEnded(started)).filter(({ spare }) => spare < 0);
+  const certain = counted(untilRunning).filter(({ spare }) => spare < 0);
+  const possible = counted((downtime) => untilAnswering(run, downtime)).filter(
+    (span) => span.spare < 0 && !certain.some((each) => overlaps(each, span)),
+  );
   return {
-    violations: certain.map(lost),
-    gaps: quorumSpans(onceAnswering(started))
-      .filter(
-        ({ spare, fromMs, toMs }) =>
-          spare < 0 && !certain.some((span) => span.fromMs < toMs && fromMs < span.toMs),
-      )
-      .map(
-        ({ fromMs, toMs, voters, up }) =>
-          `Only ${up} of ${voters} voters answered for ${formatDuration(toMs - fromMs)} from ${formatDuration(fromMs)} on (quorum ${quorum(voters)}), because one had just started, or was stopping`,
-      ),
+    violations: certain.map((span) => ({
+      message: `Only ${span.up} of ${span.voters} voters up ${told(span)}`,
+      moments: [{ t: span.startMs, text: `${span.up} of ${span.voters} voters up` }],
+    })),
+    gaps: possible.map(
+      (span) =>
+        `Only ${span.up} of ${span.voters} voters answered ${told(span)}, because one had just started, or was stopping`,
+    ),
     counts: { voters: Math.max(...spans.map(({ voters }) => voters)) },
     measurements: [
       measurement(
@@ -47,24 +41,38 @@ function judge(run: RecordedRun): Findings {
         'count',
       ),
     ],
-    held: `At least ${lowest.up} of ${lowest.voters} voters up (quorum ${quorum(lowest.voters)}), lowest ${atTime(lowest.fromMs)}`,
+    held: `At least ${lowest.up} of ${lowest.voters} voters up (quorum ${quorum(lowest.voters)}), lowest ${atTime(lowest.startMs)}`,
   };
 }
 
-/** The run as if members stopped only with their process: after SIGTERM, etcd may vote for several more seconds. */
-function untilEnded(run: RecordedRun): RecordedRun {
-  const ends = eventsOf(run, 'observation').filter(({ name }) => name === 'ended');
-  const events = run.events.map((event) => {
-    if (event.type !== 'member.state' || event.state !== 'stopped') return event;
-    const follows = ({ member, t }: { member?: string | undefined; t: number }) =>
-      member === event.member && t > event.t;
-    const [ended, next] = [ends.find(follows), eventsOf(run, 'member.state').find(follows)];
-    return ended && ended.t <= (next?.t ?? Infinity) ? { ...event, t: ended.t } : event;
-  });
-  return { ...run, events: events.toSorted((one, other) => one.t - other.t) };
+/** A voter may end before drill hears of its removal. */
+const hasLeft = (run: RecordedRun, { member, recordedMs }: Downtime): boolean =>
+  eventsOf(run, 'member.state').some(
+    (change) => change.member === member && change.t === recordedMs && wasRemoved(run, change),
+  );
+
+/** After SIGTERM, etcd may vote for several more seconds. */
+const untilRunning = ({ state, recordedMs, endedMs, runningMs }: Downtime): Span => ({
+  startMs: state === 'stopped' ? (endedMs ?? recordedMs) : recordedMs,
+  endMs: runningMs,
+});
+
+/** drill asks every member ten times a second, and waits 1 s for an answer. */
+const seenWithinMs = 1100;
+
+/** A member that runs may still read its data. */
+function untilAnswering(run: RecordedRun, { member, recordedMs, runningMs }: Downtime): Span {
+  const views = eventsOf(run, 'view').filter((view) => view.member === member);
+  // A restart may be too short to be noticed.
+  const wasSilent = views.findLast(({ t }) => t <= runningMs)?.reachable !== true;
+  const answered = views.find(({ t, reachable }) => wasSilent && t > runningMs && reachable);
+  // etcd promotes no learner that is still reading its data.
+  const promoted = eventsOf(run, 'membership').find(
+    (change) => change.member === member && change.standing === 'voter' && change.t > runningMs,
+  );
+  const upMs = Math.min((answered?.t ?? runningMs) - seenWithinMs, promoted?.t ?? Infinity);
+  return { startMs: recordedMs, endMs: Math.max(runningMs, upMs) };
 }
 
-function lost({ fromMs, toMs, voters, up }: QuorumSpan) {
-  const message = `Only ${up} of ${voters} voters up for ${formatDuration(toMs - fromMs)} from ${formatDuration(fromMs)} on (quorum ${quorum(voters)})`;
-  return { message, moments: [{ t: fromMs, text: `${up} of ${voters} voters up` }] };
-}
+const told = (span: QuorumSpan): string =>
+  `for ${formatDuration(lengthOf(span))} from ${formatDuration(span.startMs)} on (quorum ${quorum(span.voters)})`;

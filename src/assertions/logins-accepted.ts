@@ -1,10 +1,10 @@
+import { amount } from '../lib/format.ts';
 import { listed } from '../lib/listed.ts';
 import { observed, type Observed, type RecordedRun } from '../record/journal/recorded-run.ts';
 import type { Violation } from '../record/verdict.ts';
-import { amount } from '../lib/format.ts';
 import { defineCheck, type Findings } from './assertion.ts';
-import { tooLate } from './evidence/stalls.ts';
 import { readingAll } from './evidence/unreadable.ts';
+import { tooLate } from './time/late.ts';
 
 /**
  * Reads `login` observations (`tryLogin`). Old tokens may be gone, so that clients have to log in again; a member
@@ -35,5 +35,5 @@ function violationOf({ t, member, after, refused = '' }: Observed<'login'>): Vio
   const tookMs = Number(/^no answer within (\d+) ms/.exec(refused)?.[1] ?? 0);
   return tookMs === 0
     ? { message }
-    : tooLate(message, { sinceMs: t - tookMs, tookMs, limitMs: tookMs / 2 });
+    : tooLate(message, { startMs: t - tookMs, endMs: t }, tookMs / 2);
 }

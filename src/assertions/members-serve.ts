@@ -1,20 +1,22 @@
 import { z } from 'zod';
 import { neverStarted, votersAt } from '../facts/cluster.ts';
+import { nextStrikeMs } from '../facts/depositions.ts';
+import { downtimesOf } from '../facts/downtimes.ts';
 import { faultsOf } from '../facts/faults.ts';
+import { type ForeignStop, foreignStops } from '../facts/foreign-stops.ts';
 import { isCompaction, isServed, whyRejected } from '../facts/is-served.ts';
+import { joined, lengthOf, overlaps, type Span } from '../facts/span.ts';
 import { isNearStall } from '../facts/stalled.ts';
 import { type Step, stepsWithId } from '../facts/steps.ts';
-import { stopsOf } from '../facts/stops.ts';
 import { formatDuration } from '../lib/duration.ts';
+import { amount, count } from '../lib/format.ts';
 import { listed } from '../lib/listed.ts';
 import { isLinearizableRead, isWrite, type Operation } from '../record/history/operation.ts';
-import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
-import { amount, count } from '../lib/format.ts';
+import type { RecordedRun } from '../record/journal/recorded-run.ts';
 import { atTime, defineCheck, durationOption, type Findings } from './assertion.ts';
-import { nextStrikeMs } from './evidence/depositions.ts';
-import { tooLate } from './evidence/stalls.ts';
-import { butStopped, type ForeignStop, foreignStops } from './evidence/foreign-stops.ts';
-import { answersIn, defragmentedMs, silencesIn, withOnly } from './evidence/silences.ts';
+import { butStopped } from './time/excuses.ts';
+import { tooLate } from './time/late.ts';
+import { answersIn, defragmentedMs, silencesIn } from './time/silences.ts';
 
 const options = z.strictObject({ within: durationOption, during: z.string() });
 
@@ -32,15 +34,17 @@ export const membersServe = defineCheck(
 
 function judge(run: RecordedRun, { within: boundMs, during }: z.output<typeof options>): Findings {
   const steps = stepsWithId(run, during);
-  const asked = joined(steps).map((step) => askedDuring(run, step, boundMs));
-  const tooLong = (judged: RecordedRun) =>
-    joined(steps)
-      .flatMap((step) => silencesIn(judged, step))
-      .filter(({ forMs }) => forMs > boundMs)
+  // So that no request counts twice.
+  const joinedSteps = joined(steps);
+  const asked = joinedSteps.map((step) => askedDuring(run, step, boundMs));
+  const tooLong = (counts?: (operation: Operation) => boolean) =>
+    joinedSteps
+      .flatMap((step) => silencesIn(run, step, counts))
+      .filter((silence) => lengthOf(silence) > boundMs)
       .map((silence) => ({ ...silence, limitMs: boundMs + defragmentedMs(run, silence) }))
-      .filter(({ forMs, limitMs }) => forMs > limitMs);
-  const mute = tooLong(run);
-  const silences = mute.length > 0 ? mute : tooLong(withOnly(run, needsQuorum));
+      .filter((silence) => lengthOf(silence) > silence.limitMs);
+  const mute = tooLong();
+  const silences = mute.length > 0 ? mute : tooLong(needsQuorum);
   const what = mute.length > 0 ? 'no request' : 'no write or linearizable read';
   const sum = (of: 'requests' | 'unserved' | 'excused'): number =>
     asked.reduce((total, each) => total + each[of], 0);
@@ -56,12 +60,13 @@ function judge(run: RecordedRun, { within: boundMs, during }: z.output<typeof op
   );
   return {
     violations: [
-      ...silences.map(({ member, fromMs, forMs, limitMs }) => ({
+      ...silences.map(({ member, limitMs, ...silence }) => ({
         ...tooLate(
-          `${member} served ${what} for ${formatDuration(forMs)} (limit ${formatDuration(boundMs)}) ${atTime(fromMs)}`,
-          { sinceMs: fromMs, tookMs: forMs, limitMs },
+          `${member} served ${what} for ${formatDuration(lengthOf(silence))} (limit ${formatDuration(boundMs)}) ${atTime(silence.startMs)}`,
+          silence,
+          limitMs,
         ),
-        moments: [{ t: fromMs, member, text: 'stops serving clients' }],
+        moments: [{ t: silence.startMs, member, text: 'stops serving clients' }],
       })),
       isTooMany(unserved - excused) && `Only ${sentence} (required: 99%)`,
     ],
@@ -91,7 +96,7 @@ function judge(run: RecordedRun, { within: boundMs, during }: z.output<typeof op
 const needsQuorum = ({ request }: Operation): boolean =>
   isWrite(request) || isLinearizableRead(request);
 
-function askedDuring(run: RecordedRun, { startMs, endMs }: Step, boundMs: number) {
+function askedDuring(run: RecordedRun, { startMs, endMs }: Span, boundMs: number) {
   const untilMs = nextStrikeMs(run, endMs);
   const found = { requests: 0, unserved: 0, excused: 0, members: new Set<string>() };
   const stops = foreignStops(run);
@@ -108,7 +113,7 @@ function askedDuring(run: RecordedRun, { startMs, endMs }: Step, boundMs: number
     if (why !== undefined) rejected.push(why);
     if (why !== undefined || isServed(outcome)) continue;
     found.unserved += 1;
-    const stop = stops.find(({ fromMs, toMs }) => fromMs <= returnedMs && invokedMs <= toMs);
+    const stop = stops.find((each) => overlaps(each, { startMs: invokedMs, endMs: returnedMs }));
     if (stop) stopped.add(stop);
     if (stop || isNearStall(run, invokedMs, returnedMs)) found.excused += 1;
   }
@@ -117,21 +122,21 @@ function askedDuring(run: RecordedRun, { startMs, endMs }: Step, boundMs: number
 
 /** Members that were down or under a fault and that no client saw serve again within the limit. */
 function unseenIn(run: RecordedRun, step: Step, boundMs: number): string[] {
-  const starts = eventsOf(run, 'member.state').filter(({ state }) => state === 'running');
   const struck = [
-    ...stopsOf(run).map(({ member, t }) => {
-      const toMs = starts.find((each) => each.member === member && each.t > t)?.t ?? Infinity;
-      return { member, fromMs: t, toMs };
-    }),
-    ...faultsOf(run).flatMap(({ targets, startMs: fromMs, endMs: toMs, isLasting }) =>
-      isLasting ? targets.map((member) => ({ member, fromMs, toMs })) : [],
+    ...downtimesOf(run)
+      .filter(({ state }) => state !== 'exited' && state !== 'added')
+      .map(({ member, recordedMs, runningMs }) => ({
+        member,
+        startMs: recordedMs,
+        endMs: runningMs,
+      })),
+    ...faultsOf(run).flatMap(({ targets, startMs, endMs, isLasting }) =>
+      isLasting ? targets.map((member) => ({ member, startMs, endMs })) : [],
     ),
   ];
   const served =
-    struck.length === 0
-      ? []
-      : answersIn(withOnly(run, needsQuorum), step).filter((each) => each.served);
-  return struck.flatMap(({ member, fromMs, toMs }) => {
+    struck.length === 0 ? [] : answersIn(run, step, needsQuorum).filter((each) => each.served);
+  return struck.flatMap(({ member, startMs: fromMs, endMs: toMs }) => {
     const back = served.find((each) => each.member === member && each.returnedMs >= toMs);
     const endMs = toMs < step.startMs ? toMs : Math.min(back?.returnedMs ?? Infinity, step.endMs);
     let [lastMs, longestMs] = [Math.max(fromMs, step.startMs), 0];
@@ -173,15 +178,4 @@ function unprovenIn(run: RecordedRun, { name, startMs, endMs }: Step, boundMs: n
       ? `${member} served no request in the first ${formatDuration(forMs)} of "${name}" (limit ${formatDuration(boundMs)}), but its clients still waited for earlier ones`
       : [];
   });
-}
-
-/** Steps that overlap become one, so that no request counts twice. */
-function joined(steps: readonly Step[]): Step[] {
-  const spans: Step[] = [];
-  for (const step of steps) {
-    const last = spans.at(-1);
-    if (last === undefined || step.startMs >= last.endMs) spans.push(step);
-    else spans.splice(-1, 1, { ...last, endMs: Math.max(last.endMs, step.endMs) });
-  }
-  return spans;
 }

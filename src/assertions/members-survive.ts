@@ -1,14 +1,15 @@
 import { membersAt } from '../facts/cluster.ts';
 import { isExternal } from '../facts/external.ts';
 import { faultsOf } from '../facts/faults.ts';
+import { wasCaused } from '../facts/forced-exits.ts';
 import { isCrash } from '../facts/stops.ts';
 import { versionAt } from '../facts/versions.ts';
+import { amount } from '../lib/format.ts';
 import { listed } from '../lib/listed.ts';
 import type { JournalEventOf } from '../record/journal/events.ts';
 import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
-import { amount } from '../lib/format.ts';
 import { atTime, defineCheck, type Findings } from './assertion.ts';
-import { couldNotRejoin, noticedDamage, wasCaused, wasRemoved } from './evidence/caused-exits.ts';
+import { couldNotRejoin, noticedDamage, wasRemoved } from './evidence/caused-exits.ts';
 import { exitReason } from './evidence/exit-reason.ts';
 
 /**

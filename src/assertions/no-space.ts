@@ -1,24 +1,25 @@
 import { z } from 'zod';
+import { votersAt } from '../facts/cluster.ts';
 import { wasCutShort } from '../facts/load-end.ts';
+import { lasting } from '../facts/span.ts';
 import { brokenOffIn, wasAbandoned } from '../facts/steps.ts';
-import { isOutOfSpace } from '../facts/write-gaps.ts';
+import { isOutOfSpace } from '../facts/writes.ts';
 import { formatDuration } from '../lib/duration.ts';
+import { amount, sentenceCase } from '../lib/format.ts';
 import { listed } from '../lib/listed.ts';
 import type { Operation } from '../record/history/operation.ts';
 import { observed, type RecordedRun } from '../record/journal/recorded-run.ts';
 import type { Violation } from '../record/verdict.ts';
-import { amount, sentenceCase } from '../lib/format.ts';
 import {
   atTime,
-  describeOperation,
   defineCheck,
+  describeOperation,
   durationOption,
   type Findings,
   measurement,
   worst,
 } from './assertion.ts';
-import { votersAt } from '../facts/cluster.ts';
-import { tooLate } from './evidence/stalls.ts';
+import { tooLate } from './time/late.ts';
 
 const options = z.strictObject({ again: durationOption });
 
@@ -235,5 +236,5 @@ function lateAgain(
     ];
   if (tookMs <= boundMs) return [];
   const message = `Puts accepted only ${formatDuration(tookMs)} after the alarm was cleared (limit ${formatDuration(boundMs)})`;
-  return [tooLate(message, { sinceMs: disarmedMs, tookMs, limitMs: boundMs })];
+  return [tooLate(message, lasting(disarmedMs, tookMs), boundMs)];
 }

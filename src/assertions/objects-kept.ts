@@ -5,12 +5,12 @@ import {
   objectWritesOf,
   undoneWrites,
 } from '../facts/objects.ts';
-import { lengthOf } from '../facts/write-gaps.ts';
+import { lengthOf } from '../facts/span.ts';
 import { formatDuration } from '../lib/duration.ts';
+import { amount } from '../lib/format.ts';
 import { observed, type RecordedRun } from '../record/journal/recorded-run.ts';
 import type { Objects } from '../record/objects.ts';
 import type { Violation } from '../record/verdict.ts';
-import { amount } from '../lib/format.ts';
 import { atLeastIf, defineCheck, type Findings, measurement } from './assertion.ts';
 import { startsForObjects } from './evidence/reused-revisions.ts';
 

@@ -1,29 +1,23 @@
 import { max, min, sum } from 'simple-statistics';
 import { z } from 'zod';
 import { neverStarted, votersAt } from '../facts/cluster.ts';
-import { faultsOf } from '../facts/faults.ts';
+import { nextStrikeMs } from '../facts/depositions.ts';
+import { faultsOf, spanOf } from '../facts/faults.ts';
+import { stopsByDrill } from '../facts/hindrances.ts';
+import { isCompaction, isServed, whyRejected } from '../facts/is-served.ts';
+import { lengthOf, overlapMs, type Span } from '../facts/span.ts';
 import { isNearStall } from '../facts/stalled.ts';
 import { formatDuration } from '../lib/duration.ts';
+import { amount } from '../lib/format.ts';
 import { listed } from '../lib/listed.ts';
 import type { Operation } from '../record/history/operation.ts';
 import { type Observed, observed, type RecordedRun } from '../record/journal/recorded-run.ts';
 import type { Measurement } from '../record/verdict.ts';
-import { amount } from '../lib/format.ts';
 import { atTime, defineCheck, durationOption, type Findings, measurement } from './assertion.ts';
 import { defragmentations } from './evidence/defragmentations.ts';
-import { nextStrikeMs } from './evidence/depositions.ts';
-import { goneMs, otherStops } from './evidence/other-stops.ts';
-import { settlesWithinMs } from './evidence/phase-leader.ts';
-import {
-  defragmentedMs,
-  retriesWithinMs,
-  type Silence,
-  silencesIn,
-  withOnly,
-} from './evidence/silences.ts';
-import { withoutCrashes } from './evidence/without-quorum.ts';
-import { isCompaction, isServed, whyRejected } from '../facts/is-served.ts';
 import { readingAll } from './evidence/unreadable.ts';
+import { defragmentedMs, retriesWithinMs, type Silence, silencesIn } from './time/silences.ts';
+import { settlesWithinMs } from './time/timeouts.ts';
 
 /** Fewer requests have no meaningful p99. */
 const fewest = 100;
@@ -67,10 +61,11 @@ function judge(run: RecordedRun, { by: boundMs }: z.output<typeof options>): Fin
     const isMany = refused > each.during.length / 100;
     const silent = isSlow || isMany ? undefined : silentOne(run, each, limitMs);
     const isRefused = !isSlow && (isMany || silent !== undefined);
+    const refusal = silent
+      ? `${silent.member} served no request for ${formatDuration(silent.longestMs)}`
+      : `Other members could not serve ${refused} of ${amount(each.during.length, 'request')}`;
     const sentence = isRefused
-      ? !silent
-        ? `Other members could not serve ${refused} of ${amount(each.during.length, 'request')}`
-        : `${silent.member} served no request for ${formatDuration(silent.longestMs)}`
+      ? refusal
       : `Other members answered in ${formatDuration(duringMs)} at p99, ${formatDuration(beforeMs)} before (limit: ${formatDuration(boundMs)} more)`;
     const forMs = isSlow ? grewMs - boundMs : boundMs;
     const unexplained = isSlow ? slowAnyway(run, each.during, limitMs) : [];
@@ -151,37 +146,33 @@ function judge(run: RecordedRun, { by: boundMs }: z.output<typeof options>): Fin
 /** The faults, planned stops and long defragmentations that hit more than `member` and its links. */
 function hindrancesBeside(run: RecordedRun, member: string, boundMs: number) {
   const faults = faultsOf(run)
-    .filter(({ cause }) => cause !== 'clock-skew')
+    .filter(({ traits }) => !traits.has('skews-clock'))
     .filter(({ targets, cut, flaps, shaped }) => {
       const links = shaped ?? (cut ?? flaps)?.links ?? [];
       return links.length > 0
         ? links.some((link) => !link.includes(member))
         : targets.some((target) => target !== member);
     })
-    .map((fault) => ({
-      ...fault,
-      revertedMs: fault.overMs,
-      settlesMs: fault.flaps ? Infinity : fault.cut ? settlesWithinMs(run) : 0,
-    }));
-  const stops = otherStops(withoutCrashes(run), [])
-    .filter(({ cut }) => !cut.down?.includes(member))
-    .map((stop) => ({ ...stop, revertedMs: goneMs(stop), settlesMs: settlesWithinMs(run) }));
+    .map((fault) => {
+      const settlesMs = fault.cut ? settlesWithinMs(run) : 0;
+      return {
+        title: fault.title,
+        ...spanOf(fault),
+        settlesMs: fault.flaps ? Infinity : settlesMs,
+      };
+    });
+  const stops = stopsByDrill(run)
+    .filter(({ down }) => !down.includes(member))
+    .map((stop) => ({ ...stop, settlesMs: settlesWithinMs(run) }));
   const defragmented = defragmentations(run)
-    .filter((each) => each.member !== member && each.endedMs - each.startedMs > boundMs)
-    .map((each) => ({
-      title: `Defragment ${each.member}`,
-      injectingMs: each.startedMs,
-      revertedMs: each.endedMs,
-      settlesMs: Infinity,
-    }));
-  return [...faults, ...stops, ...defragmented].map(
-    ({ title, injectingMs, revertedMs, settlesMs }) => ({
-      title,
-      startMs: injectingMs,
-      steadyMs: injectingMs + settlesMs,
-      endMs: revertedMs,
-    }),
-  );
+    .filter((each) => each.member !== member && lengthOf(each) > boundMs)
+    .map((each) => ({ ...each, title: `Defragment ${each.member}`, settlesMs: Infinity }));
+  return [...faults, ...stops, ...defragmented].map(({ title, startMs, endMs, settlesMs }) => ({
+    title,
+    startMs,
+    steadyMs: startMs + settlesMs,
+    endMs,
+  }));
 }
 
 /** The requests that took longer than `limitMs`, although no stall of the machine was near. */
@@ -199,15 +190,14 @@ function silentOne(run: RecordedRun, times: Observed<'spared'>, limitMs: number)
   const startMs = Math.min(times.fromMs, times.beforeFromMs);
   const lastMs = Math.max(times.toMs, times.beforeToMs);
   const endMs = Math.min(lastMs + limitMs, nextStrikeMs(run, lastMs));
-  const near = withOnly(
-    run,
-    (each) =>
-      each.member !== times.member &&
-      mayHaveReached(each) &&
-      each.returnedMs >= startMs &&
-      each.invokedMs < endMs,
+  const isNear = (each: Operation): boolean =>
+    each.member !== times.member &&
+    mayHaveReached(each) &&
+    each.returnedMs >= startMs &&
+    each.invokedMs < endMs;
+  const long = silencesIn(run, { startMs: 0, endMs }, isNear).filter(
+    (each) => lengthOf(each) > limitMs,
   );
-  const long = silencesIn(near, { startMs: 0, endMs }).filter(({ forMs }) => forMs > limitMs);
   return (
     tooSilent(run, long, times, limitMs, times.fromMs) ?? tooSilent(run, long, times, limitMs, 0)
   );
@@ -221,29 +211,25 @@ function tooSilent(
   limitMs: number,
   sinceMs: number,
 ) {
-  const { fromMs, toMs, beforeFromMs, beforeToMs } = times;
+  const during = { startMs: times.fromMs, endMs: times.toMs };
+  const before = { startMs: times.beforeFromMs, endMs: times.beforeToMs };
   for (const [member, own] of Map.groupBy(long, (each) => each.member)) {
-    const less = (each: Silence, ms = 0): Silence => ({
+    const less = (each: Silence, ms = 0): Span => ({
       ...each,
-      forMs: each.forMs - ms - defragmentedMs(run, each),
+      endMs: each.endMs - ms - defragmentedMs(run, each),
     });
-    const usualMs = sum(own.map((each) => overlapMs(less(each), beforeFromMs, beforeToMs)));
-    const lateOf = (each: Silence): number => overlapMs(less(each, limitMs), fromMs, toMs);
-    const late = own.filter((each) => each.fromMs >= sinceMs && lateOf(each) > 0);
-    const allowed = usualMs / Math.max(1, beforeToMs - beforeFromMs) + mostSilent;
-    const forMs = sum(late.map(lateOf)) - allowed * (toMs - fromMs);
+    const usualMs = sum(own.map((each) => overlapMs(less(each), before)));
+    const lateOf = (each: Silence): number => overlapMs(less(each, limitMs), during);
+    const late = own.filter((each) => each.startMs >= sinceMs && lateOf(each) > 0);
+    const allowed = usualMs / Math.max(1, lengthOf(before)) + mostSilent;
+    const forMs = sum(late.map(lateOf)) - allowed * lengthOf(during);
     if (forMs <= 0) continue;
-    const span = {
-      fromMs: min(late.map((each) => each.fromMs)),
-      toMs: max(late.map((each) => each.fromMs + each.forMs)),
-    };
-    return { member, longestMs: max(late.map((each) => each.forMs)), excess: { ...span, forMs } };
+    const fromMs = min(late.map(({ startMs }) => startMs));
+    const toMs = max(late.map(({ endMs }) => endMs));
+    return { member, longestMs: max(late.map(lengthOf)), excess: { fromMs, toMs, forMs } };
   }
   return undefined;
 }
-
-const overlapMs = (silence: Silence, fromMs: number, toMs: number): number =>
-  Math.max(0, Math.min(silence.fromMs + silence.forMs, toMs) - Math.max(silence.fromMs, fromMs));
 
 /** The other voters whose hang no client would have seen. */
 function unaskedOf(run: RecordedRun, { member, fromMs, toMs }: Observed<'spared'>): string[] {

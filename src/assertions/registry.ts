@@ -59,19 +59,37 @@ export const kubernetesAssertions: readonly (() => Assertion)[] = [
   informersCurrent,
 ];
 
-/** Checks of drills that take no options. */
-const withoutOptions: readonly (() => Assertion)[] = [
+/** The checks that drills choose from. */
+const chosen: readonly Check[] = [
   backupsComplete,
+  capacity,
   certificatesCurrent,
   certificatesRefused,
   corruptionFound,
+  defragmentsAlone,
+  elects,
+  exercised,
+  fsyncSpared,
+  fsyncWithin,
+  fullServiceWithin,
+  gapWithin,
   isolatedRefuses,
   keepsQuorum,
   loginsAccepted,
+  membersServe,
   membersSurvive,
+  noSpace,
+  oldWatches,
   oneLeaderPerTerm,
+  othersSpared,
+  recoversWithin,
   serializableAnswers,
+  sizeWithin,
+  spaceReclaimed,
+  stableLeader,
+  survivesPowerCuts,
   survivorKeepsMore,
+  throughput,
   timeoutsFit,
   triggered,
 ];
@@ -101,33 +119,13 @@ export function isBuiltIn({ name, title, options, judge }: Assertion): boolean {
 /** Each validates the options that it gets. */
 type Maker = (options: never) => Assertion;
 
-const withOptions: Readonly<Record<string, Maker>> = {
-  capacity,
-  'defragments-alone': defragmentsAlone,
-  durable,
-  elects,
-  exercised,
-  'fsync-spared': fsyncSpared,
-  'fsync-within': fsyncWithin,
-  'full-service-within': fullServiceWithin,
-  'members-serve': membersServe,
-  'no-space': noSpace,
-  'old-watches': oldWatches,
-  'others-spared': othersSpared,
-  'recovers-within': recoversWithin,
-  'size-within': sizeWithin,
-  'space-reclaimed': spaceReclaimed,
-  'stable-leader': stableLeader,
-  'survives-power-cuts': survivesPowerCuts,
-  throughput,
-  'write-gap-within': gapWithin,
-};
+type Check = Maker & { readonly check: string };
 
 const makers = new Map<string, Maker>([
-  ...[...generalAssertions, ...rehearsalAssertions, ...kubernetesAssertions, ...withoutOptions].map(
+  ...[...generalAssertions, ...rehearsalAssertions, ...kubernetesAssertions].map(
     (make) => [make().name, make] as const,
   ),
-  ...Object.entries(withOptions),
+  ...chosen.map((make) => [make.check, make] as const),
 ]);
 
 /** Every assertion's name, as on the command line. */

@@ -1,15 +1,16 @@
 import { unansweredLogin } from '../etcd/explain-silence.ts';
-import { faultsOf, mayAct, slowsTargets } from '../facts/faults.ts';
+import { downtimesOf } from '../facts/downtimes.ts';
+import { faultsOf, mayAct } from '../facts/faults.ts';
 import { isServed } from '../facts/is-served.ts';
+import { contains, lasting, lengthOf, overlaps } from '../facts/span.ts';
 import { isExplained } from '../facts/stalled.ts';
 import { formatDuration } from '../lib/duration.ts';
-import { listed } from '../lib/listed.ts';
-import { isSerializableRead } from '../record/history/operation.ts';
-import { eventsOf, observed, type RecordedRun } from '../record/journal/recorded-run.ts';
 import { amount } from '../lib/format.ts';
-import { describeOperation, defineCheck, type Findings } from './assertion.ts';
-import { wasCaused } from './evidence/caused-exits.ts';
-import { type IsolatedOperation, whileIsolated } from './evidence/isolation.ts';
+import { listed } from '../lib/listed.ts';
+import { isSerializableRead, type Operation } from '../record/history/operation.ts';
+import { eventsOf, observed, type RecordedRun } from '../record/journal/recorded-run.ts';
+import { defineCheck, describeOperation, type Findings } from './assertion.ts';
+import { type IsolatedOperation, whileIsolated } from './time/isolated-operations.ts';
 
 /** A connection, or the news of an exit, takes less than this. */
 const timeoutMs = 1000;
@@ -42,40 +43,20 @@ function judge(
   const waiting = new Map<string, number>();
   /** The member of each read that was excused. */
   const excused: string[] = [];
-  const hindrances = faultsOf(run).filter(slowsTargets);
-  const defragmented = observed(run, 'defragmented');
-  const exits = eventsOf(run, 'member.state').filter(
-    (change) => change.state === 'exited' && wasCaused(run, change),
-  );
   for (const asked of operations) {
     const { member, invokedMs, returnedMs, request, outcome } = asked.operation;
-    const [isPending, waitedMs] = [asked.ending === 'pending', asked.cut.endsMs - invokedMs];
+    const [isPending, waitedMs] = [asked.ending === 'pending', asked.isolation.endMs - invokedMs];
     if (!isSerializableRead(request) || (isPending && waitedMs < hangsAfterMs)) continue;
     const tookMs = returnedMs - invokedMs;
     if (outcome.status === 'never-sent') {
-      if (Math.min(tookMs, returnedMs - asked.cut.injectedMs) >= timeoutMs)
+      if (Math.min(tookMs, returnedMs - asked.isolation.startMs) >= timeoutMs)
         unsent.set(member, whyUnsent(run, asked, outcome.error.message));
       continue;
     }
     unsent.delete(member);
-    // The answer may have come in time, and drill noticed it too late.
-    const isUnheard = isExplained(run, { fromMs: invokedMs, toMs: returnedMs, forMs: tookMs / 2 });
     // A user without permission gets an answer, too.
     const isFailed = isPending || !isServed(outcome);
-    const isHindered = hindrances.some(
-      (fault) => fault.targets.includes(member) && mayAct(fault, invokedMs, returnedMs),
-    );
-    const isDefragmented = defragmented.some(
-      (each) =>
-        each.member === member &&
-        each.startedMs < returnedMs &&
-        invokedMs < each.startedMs + each.durationMs,
-    );
-    // drill learns of an exit after the clients do.
-    const isEnded = exits.some(
-      (exit) => exit.member === member && invokedMs < exit.t && exit.t < returnedMs + timeoutMs,
-    );
-    if (isFailed && (isUnheard || isHindered || isDefragmented || isEnded)) {
+    if (isFailed && isExcused(run, asked.operation)) {
       excused.push(member);
       continue;
     }
@@ -109,13 +90,39 @@ function judge(
   };
 }
 
-function whyUnsent(run: RecordedRun, { cut, operation }: IsolatedOperation, error: string): string {
+/** Whether something other than the isolation may have kept a member from answering. */
+function isExcused(run: RecordedRun, { member, invokedMs, returnedMs }: Operation): boolean {
+  const asked = { startMs: invokedMs, endMs: returnedMs };
+  const isSlowed = faultsOf(run).some(
+    (fault) =>
+      fault.traits.has('slows') &&
+      fault.targets.includes(member) &&
+      mayAct(fault, invokedMs, returnedMs),
+  );
+  const isDefragmented = observed(run, 'defragmented').some(
+    (each) => each.member === member && overlaps(lasting(each.startedMs, each.durationMs), asked),
+  );
+  // drill learns of an exit after the clients do.
+  const noticed = { ...asked, endMs: returnedMs + timeoutMs };
+  const isEnded = downtimesOf(run).some(
+    (each) =>
+      each.member === member && each.cause === 'forced' && contains(noticed, each.recordedMs),
+  );
+  // The answer may have come in time, and drill noticed it too late.
+  return isSlowed || isDefragmented || isEnded || isExplained(run, asked, lengthOf(asked) / 2);
+}
+
+function whyUnsent(
+  run: RecordedRun,
+  { isolation, operation }: IsolatedOperation,
+  error: string,
+): string {
   const { member, returnedMs } = operation;
   const hasRestarted = eventsOf(run, 'member.state').some(
     (change) =>
       change.member === member &&
       change.state === 'starting' &&
-      cut.injectedMs - startsWithinMs < change.t &&
+      isolation.startMs - startsWithinMs < change.t &&
       change.t < returnedMs,
   );
   const unconnected = `Clients could not connect to ${member} while isolated`;

@@ -1,18 +1,19 @@
 import { z } from 'zod';
-import { electionsOf, isInTransfer, wasAskedFor } from '../facts/elections.ts';
-import { faultsOf, type Fault } from '../facts/faults.ts';
+import { depositions } from '../facts/depositions.ts';
+import { electionsOf, electionTimeoutMs, isInTransfer, wasAskedFor } from '../facts/elections.ts';
+import { type Fault, faultsOf } from '../facts/faults.ts';
+import { leaderBefore, timesWithoutLeader } from '../facts/leader-reports.ts';
+import { loadEndMs } from '../facts/load-end.ts';
+import { clipped, lengthOf, overlaps, type Span } from '../facts/span.ts';
 import { type Step, stepsWithId } from '../facts/steps.ts';
 import { firstStopOf } from '../facts/stops.ts';
 import { formatDuration } from '../lib/duration.ts';
+import { amount } from '../lib/format.ts';
 import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
 import type { Violation } from '../record/verdict.ts';
-import { amount } from '../lib/format.ts';
 import { atTime, defineCheck, type Findings } from './assertion.ts';
-import { depositions, effectsUntil, isElectionDue, leaderBefore } from './evidence/depositions.ts';
-import { hasPreVote, needless } from './evidence/election-bound.ts';
-import { timesWithoutLeader, type LeaderlessStretch } from './evidence/leader-view.ts';
-import { settlesWithinMs } from './evidence/phase-leader.ts';
-import { unwatched, unwatchedEnd } from './evidence/unwatched.ts';
+import { hasPreVote, needless, settlesWithinMs } from './time/timeouts.ts';
+import { unwatched, unwatchedEnd } from './time/unwatched.ts';
 
 const options = z.strictObject({ during: z.string().optional() });
 
@@ -30,10 +31,10 @@ export const stableLeader = defineCheck(
 );
 
 /** A fault, or a step. */
-type Span = Pick<Fault, 'title' | 'injectingMs' | 'endsMs' | 'doubts'> &
-  Partial<Pick<Fault, 'endMs' | 'name' | 'leader' | 'targets' | 'flapsForMs' | 'spells'>>;
+type Watched = Pick<Fault, 'title' | 'injectingMs' | 'endsMs' | 'doubts'> &
+  Partial<Pick<Fault, 'endMs' | 'flapsForMs' | 'spells'>>;
 
-const asSpan = ({ name, startMs, endMs }: Step): Span => ({
+const asWatched = ({ name, startMs, endMs }: Step): Watched => ({
   title: name,
   injectingMs: startMs,
   endsMs: endMs,
@@ -42,8 +43,8 @@ const asSpan = ({ name, startMs, endMs }: Step): Span => ({
 
 function judge(run: RecordedRun, { during }: z.output<typeof options>): Findings {
   const stop = during === undefined && faultsOf(run).length === 0 ? sinceFirstStop(run) : undefined;
-  const spans = during === undefined ? faultsOf(run) : stepsWithId(run, during).map(asSpan);
-  const windows: readonly Span[] = stop ? [stop] : spans;
+  const spans = during === undefined ? faultsOf(run) : stepsWithId(run, during).map(asWatched);
+  const windows: readonly Watched[] = stop ? [stop] : spans;
   if (windows.length === 0 && during === undefined) return { skipped: 'No fault was injected' };
   if (windows.length === 0) return { gaps: [`The run has no step with the id "${during}"`] };
   const losses = windows.flatMap((window) => {
@@ -78,28 +79,29 @@ function judge(run: RecordedRun, { during }: z.output<typeof options>): Findings
   };
 }
 
-function sinceFirstStop(run: RecordedRun): Span | undefined {
+function sinceFirstStop(run: RecordedRun): Watched | undefined {
   const stop = firstStopOf(run);
-  const endsMs = eventsOf(run, 'load.ended').at(-1)?.t ?? Infinity;
+  const endsMs = loadEndMs(run);
   return stop && { title: stop.text, injectingMs: stop.t, endsMs, doubts: [] };
 }
 
 const firstAt = ({ moments }: Violation): number => moments?.[0]?.t ?? 0;
 
 /** The time of the election that was already due when the window began, if one was. */
-function inheritsUntilMs(run: RecordedRun, { injectingMs }: Span): number {
+function inheritsUntilMs(run: RecordedRun, { injectingMs }: Watched): number {
   const [next] = electionsOf(run).filter(({ t }) => t >= injectingMs);
   const isSoon = next !== undefined && next.t < injectingMs + settlesWithinMs(run);
   return isSoon && isElectionDue(run, injectingMs) ? next.t : -Infinity;
 }
 
-function lossesDuring(run: RecordedRun, window: Span): Violation[] {
+function lossesDuring(run: RecordedRun, window: Watched): Violation[] {
   const { injectingMs, endsMs, endMs = endsMs } = window;
   // A short fault or step that takes the leader away is over before the election that it causes.
-  const stallsLeader =
-    window.name === 'disk-stall' && window.targets?.includes(window.leader ?? '');
-  const stall = stallsLeader ? [{ startMs: injectingMs, endMs: endsMs, takesQuorum: false }] : [];
-  const untilMs = effectsUntil(run, [...depositions(run, injectingMs, endsMs), ...stall], endsMs);
+  const untilMs = effectsUntil(
+    run,
+    depositions(run, { startMs: injectingMs, endMs: endsMs }),
+    endsMs,
+  );
   const elections = electionsOf(run)
     .filter(({ t }) => t >= injectingMs && t < untilMs)
     .filter((election) => election.t < Math.min(endsMs, endMs) || !wasAskedFor(run, election))
@@ -111,16 +113,14 @@ function lossesDuring(run: RecordedRun, window: Span): Violation[] {
       ),
       moments: [{ t, member, text: `elected at term ${term}` }],
     }));
-  const leaderless = leaderlessDuring(run, window)
-    .filter(({ proven }) => proven)
-    .map(({ fromMs }) => ({
-      ...needless(
-        run,
-        `Most members had no leader ${atTime(fromMs)} ${fromMs < endsMs ? 'during' : 'after'} "${window.title}"`,
-        fromMs,
-      ),
-      moments: [{ t: fromMs, text: 'most members had no leader' }],
-    }));
+  const leaderless = leaderlessDuring(run, window, 'proven').map(({ startMs: t }) => ({
+    ...needless(
+      run,
+      `Most members had no leader ${atTime(t)} ${t < endsMs ? 'during' : 'after'} "${window.title}"`,
+      t,
+    ),
+    moments: [{ t, text: 'most members had no leader' }],
+  }));
   const losses = [...elections, ...leaderless].toSorted(
     (one, other) => firstAt(one) - firstAt(other),
   );
@@ -128,7 +128,7 @@ function lossesDuring(run: RecordedRun, window: Span): Violation[] {
 }
 
 /** Followers that hang still name their leader, and can elect another one only after the fault. */
-function resignations(run: RecordedRun, { title, injectingMs, endsMs }: Span): Violation[] {
+function resignations(run: RecordedRun, { title, injectingMs, endsMs }: Watched): Violation[] {
   const { leader } = leaderBefore(run, injectingMs) ?? {};
   const views = eventsOf(run, 'view').filter(({ member }) => member === leader);
   return views
@@ -143,21 +143,37 @@ function resignations(run: RecordedRun, { title, injectingMs, endsMs }: Span): V
 }
 
 /** The parts of the times without a leader during which a fault was active. A leader notices a lost quorum later. */
-function leaderlessDuring(run: RecordedRun, window: Span): LeaderlessStretch[] {
-  const { injectingMs } = window;
-  const losses = depositions(run, injectingMs, window.endsMs).filter((each) => each.takesQuorum);
-  const endsMs = effectsUntil(run, losses, window.endsMs);
+function leaderlessDuring(run: RecordedRun, window: Watched, kind: 'proven' | 'unseen'): Span[] {
+  const { injectingMs: startMs, endsMs } = window;
+  const losses = depositions(run, { startMs, endMs: endsMs }).filter((each) => each.takesQuorum);
+  const affected = { startMs, endMs: effectsUntil(run, losses, endsMs) };
   return timesWithoutLeader(run)
-    .flatMap(({ stretches }) => stretches)
-    .filter(({ fromMs, toMs }) => fromMs < endsMs && toMs > injectingMs)
-    .map((stretch) => ({
-      ...stretch,
-      fromMs: Math.max(stretch.fromMs, injectingMs),
-      toMs: Math.min(stretch.toMs, endsMs),
-    }));
+    .flatMap((time) => time[kind])
+    .filter((part) => overlaps(part, affected))
+    .map((part) => clipped(part, affected));
 }
 
-function unseenBefore(run: RecordedRun, { title, injectingMs }: Span): string[] {
+/** Until when the effects of these depositions may show, `toMs` at least. One that is over yields to the next one, and to any fault. */
+function effectsUntil(run: RecordedRun, own: readonly Span[], toMs: number): number {
+  const nextMs = Math.min(
+    ...depositions(run, { startMs: toMs, endMs: Infinity }).map(({ startMs }) => startMs),
+    ...faultsOf(run).flatMap(({ injectingMs }) => (injectingMs >= toMs ? injectingMs : [])),
+  );
+  const ends = own.map(({ startMs, endMs }) =>
+    Math.min(startMs + settlesWithinMs(run), endMs < nextMs ? nextMs : Infinity),
+  );
+  return Math.max(toMs, ...ends);
+}
+
+/** Whether an election may still be due at `t` because of what happened before. */
+const isElectionDue = (run: RecordedRun, t: number): boolean =>
+  depositions(run, { startMs: 0, endMs: t }).some(
+    ({ startMs, endMs, takesQuorum }) =>
+      t - (takesQuorum ? endMs : startMs) < settlesWithinMs(run) &&
+      !electionsOf(run).some((elected) => startMs <= elected.t && elected.t < t),
+  );
+
+function unseenBefore(run: RecordedRun, { title, injectingMs }: Watched): string[] {
   const named = leaderBefore(run, injectingMs);
   if (!named?.leader)
     return [`No leader was seen before "${title}", so a change may have been missed`];
@@ -165,7 +181,7 @@ function unseenBefore(run: RecordedRun, { title, injectingMs }: Span): string[] 
 }
 
 /** A member with `--log-level=warn` does not log its election. */
-const unlogged = (run: RecordedRun, { injectingMs, endsMs }: Span): string[] =>
+const unlogged = (run: RecordedRun, { injectingMs, endsMs }: Watched): string[] =>
   eventsOf(run, 'leader').flatMap(({ t, leader, term }) =>
     leader !== null &&
     injectingMs <= t &&
@@ -175,19 +191,17 @@ const unlogged = (run: RecordedRun, { injectingMs, endsMs }: Span): string[] =>
       : [],
   );
 
-function silences(run: RecordedRun, window: Span): string[] {
-  return leaderlessDuring(run, window)
-    .filter(({ proven }) => !proven)
-    .map(
-      ({ fromMs, toMs }) =>
-        `Too few members answered for ${formatDuration(toMs - fromMs)} ${atTime(fromMs)} to tell who led during "${window.title}"`,
-    );
+function silences(run: RecordedRun, window: Watched): string[] {
+  return leaderlessDuring(run, window, 'unseen').map(
+    (span) =>
+      `Too few members answered for ${formatDuration(lengthOf(span))} ${atTime(span.startMs)} to tell who led during "${window.title}"`,
+  );
 }
 
 /** Without pre-vote, a cut that was meant to be too short for a campaign causes an election if drill is slow. */
-function overran(run: RecordedRun, { flapsForMs = Infinity, spells = [] }: Span, t: number) {
-  const electionMs = Number(eventsOf(run, 'run.started')[0]?.spec['electionMs']);
-  const lengths = spells.map((each) => Math.min(t, each.endsMs) - each.injectingMs);
+function overran(run: RecordedRun, { flapsForMs = Infinity, spells = [] }: Watched, t: number) {
+  const electionMs = electionTimeoutMs(run);
+  const lengths = spells.map((each) => Math.min(t, each.endMs) - each.startMs);
   const longestMs = Math.max(0, ...lengths);
   return (
     flapsForMs < electionMs &&

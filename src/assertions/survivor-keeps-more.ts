@@ -1,10 +1,10 @@
 import { mayHaveUndoneMore, undoneWrites } from '../facts/objects.ts';
-import { lengthOf } from '../facts/write-gaps.ts';
+import { lengthOf } from '../facts/span.ts';
 import { formatDuration } from '../lib/duration.ts';
-import { type EpochStart, epochsOf } from '../record/history/epoch.ts';
+import { amount } from '../lib/format.ts';
+import { epochsOf, type EpochStart } from '../record/history/epoch.ts';
 import type { RecordedRun } from '../record/journal/recorded-run.ts';
 import type { Measurement } from '../record/verdict.ts';
-import { amount } from '../lib/format.ts';
 import { defineCheck, type Findings, measurement } from './assertion.ts';
 import { isAbandoned, rpoMs } from './evidence/left-behind.ts';
 import { startsForObjects } from './evidence/reused-revisions.ts';

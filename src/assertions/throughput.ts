@@ -1,18 +1,19 @@
 import { quantile, sum } from 'simple-statistics';
 import { z } from 'zod';
+import { nextStrikeMs } from '../facts/depositions.ts';
 import { idleMs } from '../facts/idle.ts';
 import { isServed } from '../facts/is-served.ts';
+import { outOfReach } from '../facts/service.ts';
+import { overlaps, type Span } from '../facts/span.ts';
 import { stepsWithId } from '../facts/steps.ts';
-import { type TimeSpan, writeGaps } from '../facts/write-gaps.ts';
+import { writeGaps } from '../facts/write-gaps.ts';
 import { formatDuration } from '../lib/duration.ts';
 import { listed } from '../lib/listed.ts';
 import { isWrite, type Operation, type Result } from '../record/history/operation.ts';
 import { eventsOf, observed, type RecordedRun } from '../record/journal/recorded-run.ts';
 import { atLeastIf, defineCheck, type Findings, measurement } from './assertion.ts';
-import { nextStrikeMs } from './evidence/depositions.ts';
-import { moreClients } from './evidence/rare-writes.ts';
-import { mostOfOthers } from './evidence/stalls.ts';
-import { outOfReach } from './evidence/without-quorum.ts';
+import { mostOfOthers } from './time/excuses.ts';
+import { moreClients } from './time/weak-load.ts';
 
 /** In a shorter step, one slow write changes the rate too much. */
 const leastSeconds = 0.5;
@@ -102,14 +103,14 @@ function judge(
     return names ? `${most}, and the clients of ${names} sent their whole share` : undefined;
   };
   const busy = observed(run, 'idle-load').at(-1)?.busy ?? 0;
-  const isSaturated = ({ startMs, endMs }: TimeSpan): boolean =>
+  const isSaturated = ({ startMs, endMs }: Span): boolean =>
     observed(run, 'sender').some(
       (each) => each.busy >= saturated && startMs < each.t && each.t <= endMs,
     );
   const excuseOf = (pace: (typeof paces)[number]): string | undefined => {
     const { name, value, seconds, acknowledged } = pace;
     if (acknowledged >= atLeast * pace.loadSeconds) return `the load was idle in "${name}"`;
-    if (outOfReach(run).some(({ startMs, endMs }) => startMs < pace.endMs && pace.startMs < endMs))
+    if (outOfReach(run).some((span) => overlaps(span, pace)))
       return `faults cut the load off from the cluster in "${name}"`;
     const limit = limitOf(pace);
     if (limit) return `the load sends at most ${limit}. Raise \`load.ratePerSecond\``;
@@ -163,7 +164,7 @@ function judge(
 
 function answersIn(
   run: RecordedRun,
-  { startMs, endMs }: TimeSpan,
+  { startMs, endMs }: Span,
   puts: number,
   isPaced: (operation: Operation) => boolean,
 ) {

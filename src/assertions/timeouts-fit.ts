@@ -1,8 +1,8 @@
 import { fits, timeoutsFor } from '../etcd/timeouts.ts';
 import { formatDuration } from '../lib/duration.ts';
-import { observed, eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
+import { eventsOf, observed, type RecordedRun } from '../record/journal/recorded-run.ts';
 import { defineCheck, type Findings, measurement } from './assertion.ts';
-import { assumesTimeouts } from './evidence/election-bound.ts';
+import { assumesTimeouts } from './time/timeouts.ts';
 
 /**
  * Compares the shortest timeouts with etcd's advice for the longest round trip that the drill measured between members

@@ -1,17 +1,14 @@
 import { z } from 'zod';
+import { deadline } from '../facts/deadline.ts';
+import { depositions, nextStrikeMs } from '../facts/depositions.ts';
 import { faultsOf } from '../facts/faults.ts';
 import { idleMs } from '../facts/idle.ts';
-import { stepsOf, stepsWithId, type Step } from '../facts/steps.ts';
-import {
-  gapsOver,
-  lengthOf,
-  type TimeSpan,
-  type WriteGap,
-  writeGaps,
-} from '../facts/write-gaps.ts';
-import { formatDuration, type Duration } from '../lib/duration.ts';
-import type { RecordedRun } from '../record/journal/recorded-run.ts';
+import { lengthOf, type Span } from '../facts/span.ts';
+import { type Step, stepsOf, stepsWithId } from '../facts/steps.ts';
+import { type WriteGap, writeGaps } from '../facts/write-gaps.ts';
+import { type Duration, formatDuration } from '../lib/duration.ts';
 import { amount } from '../lib/format.ts';
+import type { RecordedRun } from '../record/journal/recorded-run.ts';
 import {
   type Assertion,
   defineCheck,
@@ -19,11 +16,11 @@ import {
   type Findings,
   measurement,
 } from './assertion.ts';
-import { depositions, nextStrikeMs } from './evidence/depositions.ts';
-import { settlesWithinMs } from './evidence/phase-leader.ts';
-import { unlessRare } from './evidence/rare-writes.ts';
-import { neverResumed } from './evidence/recovery.ts';
-import { unseenFaults, unseenStops } from './evidence/while-idle.ts';
+import { tooLate } from './time/late.ts';
+import { neverResumed } from './time/never-resumed.ts';
+import { settlesWithinMs } from './time/timeouts.ts';
+import { unlessLoadIsWeak } from './time/weak-load.ts';
+import { unseenFaults, unseenStops } from './time/while-idle.ts';
 
 const options = z.strictObject({ within: durationOption, during: z.string() });
 
@@ -55,38 +52,36 @@ function judge(run: RecordedRun, { within: boundMs, during }: z.output<typeof op
     return gap === undefined ? [] : [{ step, gap }];
   });
   const over = looked.flatMap(({ step, gap }) =>
-    gapsOver(gap, boundMs).map((span) => ({
-      step,
-      span,
-      doubt: otherCause(run, step, span, boundMs),
-    })),
+    gap.pauses
+      .filter((pause) => lengthOf(pause) > boundMs)
+      .map((span) => ({
+        step,
+        span,
+        doubt: otherCause(run, step, span, boundMs),
+      })),
   );
-  const tell = (step: Step, span: TimeSpan): string =>
+  const tell = (step: Step, span: Span): string =>
     `No write acknowledged for ${formatDuration(lengthOf(span))} (limit ${formatDuration(boundMs)}) during "${step.name}"`;
   const stopped = looked.flatMap(({ step, gap: { longest, longestMs, outage } }) => {
     if (outage === undefined || (longestMs > boundMs && longest?.startMs === outage.startMs))
       return [];
     // The limit is not for the outage of a later fault or stop, which might have ended if the run had gone on.
     const mayBePlanned = outage.isCutShort && nextStrikeMs(run, step.endMs) < outage.endMs;
-    return neverResumed(run, `"${step.name}" began`, outage, mayBePlanned ? Infinity : boundMs);
+    const timed = deadline(run, outage, mayBePlanned ? Infinity : boundMs, () => 'yes');
+    return neverResumed(run, `"${step.name}" began`, outage, timed);
   });
   const longestMs = Math.max(0, ...gaps.map((gap) => gap.longestMs));
   const acknowledged = gaps.reduce((sum, gap) => sum + gap.acknowledged, 0);
   const idle = steps.reduce((sum, step) => sum + idleMs(run, step), 0);
   const apart = idle > 0 ? `. Not checked: ${formatDuration(idle)} in which the load was idle` : '';
-  return unlessRare(run, gaps, boundMs, {
+  return unlessLoadIsWeak(run, gaps, boundMs, {
     violations: [
       ...stopped.flatMap(({ violations }) => violations),
       ...over
         .filter(({ doubt }) => !doubt)
         .map(({ step, span }) => ({
-          message: tell(step, span),
+          ...tooLate(tell(step, span), span, boundMs),
           moments: [{ t: step.startMs, text: step.name }],
-          unlessStalled: {
-            fromMs: span.startMs,
-            toMs: span.endMs,
-            forMs: lengthOf(span) - boundMs,
-          },
         })),
     ],
     gaps:
@@ -140,17 +135,17 @@ function outagesAfter(run: RecordedRun, steps: readonly Step[], boundMs: number)
 }
 
 /** What may explain a gap at the edge of a step, other than the step. */
-function otherCause(run: RecordedRun, step: Step, gap: TimeSpan, boundMs: number): string | false {
+function otherCause(run: RecordedRun, step: Step, gap: Span, boundMs: number): string | false {
   // Clients may still wait for the answers of the old leader.
   if (
     gap.startMs === step.startMs &&
     lostLeader(run, Math.max(step.startMs, gap.endMs - boundMs), step) &&
-    depositions(run, gap.startMs, gap.endMs).length === 0
+    depositions(run, gap).length === 0
   )
     return 'the leader was lost just before it';
   return (
     nextStrikeMs(run, step.endMs) <= gap.startMs + boundMs &&
-    depositions(run, step.startMs, step.endMs).length === 0 &&
+    depositions(run, step).length === 0 &&
     'a fault or stop followed it at once'
   );
 }
@@ -160,7 +155,9 @@ const underWayMs = 100;
 
 /** Whether the leader was lost before a step, so recently that writes may not have resumed at `t`. */
 const lostLeader = (run: RecordedRun, t: number, { startMs }: Step): boolean =>
-  depositions(run, t - settlesWithinMs(run), startMs).some(({ takesQuorum }) => !takesQuorum);
+  depositions(run, { startMs: t - settlesWithinMs(run), endMs: startMs }).some(
+    ({ takesQuorum }) => !takesQuorum,
+  );
 
 /**
  * The gap that the last action of a step causes may begin just after its end. The time before the step does not count if
@@ -168,9 +165,11 @@ const lostLeader = (run: RecordedRun, t: number, { startMs }: Step): boolean =>
  */
 function withEffects(run: RecordedRun, step: Step) {
   const { startMs, endMs } = step;
-  const effectsMs = depositions(run, startMs, endMs).map((each) => each.startMs + underWayMs);
+  const effectsMs = depositions(run, step).map((each) => each.startMs + underWayMs);
   const earlierEnds = [
-    ...depositions(run, 0, startMs).flatMap((each) => (each.takesQuorum ? each.endMs : [])),
+    ...depositions(run, { startMs: 0, endMs: startMs }).flatMap((each) =>
+      each.takesQuorum ? each.endMs : [],
+    ),
     ...faultsOf(run).flatMap((fault) => (fault.isLasting ? fault.endsMs : [])),
     ...(lostLeader(run, startMs, step) ? [startMs] : []),
   ];

@@ -1,15 +1,17 @@
-import { sum } from 'simple-statistics';
 import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
-import { type Fault, faultsOf, slowsTargets } from './faults.ts';
-import { lengthOf, type TimeSpan } from './write-gaps.ts';
+import { type Fault, faultsOf } from './faults.ts';
+import { type Span, totalMs } from './span.ts';
 
 /** A cut is not among these: it keeps a member away whether that runs or not. */
-const needsProcess = (fault: Fault): boolean =>
-  slowsTargets(fault) || fault.shaped !== undefined || /^(clock-skew|disk-.*)$/.test(fault.cause);
+const needsProcess = ({ traits, shaped }: Fault): boolean =>
+  shaped !== undefined ||
+  traits.has('slows') ||
+  traits.has('may-end-etcd') ||
+  traits.has('skews-clock');
 
 /** A fault that may have made etcd exit stays active. Exits that another fault was meant to cause do not count. */
 const mayHaveEnded = (run: RecordedRun, fault: Fault, member: string, atMs: number): boolean =>
-  /^(disk-(errors|full|read-only)|file-descriptors|pool-full)$/.test(fault.cause) &&
+  (fault.traits.has('may-end-etcd') || fault.traits.has('slows')) &&
   fault.injectingMs <= atMs &&
   !faultsOf(run).some(
     ({ cut, injectingMs, endsMs }) =>
@@ -26,10 +28,10 @@ const awayStates = (fault: Fault): string[] =>
  * The times in which a fault had nothing to act on: the scenario had removed all its targets, or one end of each of its
  * links. For a fault that needs a running etcd, members that were down or paused count, too.
  */
-export function absences(run: RecordedRun, fault: Fault): TimeSpan[] {
-  const { targets, isLasting, injectedMs, cause, cut, flaps, shaped } = fault;
+export function absences(run: RecordedRun, fault: Fault): Span[] {
+  const { targets, isLasting, injectedMs, traits, cut, flaps, shaped } = fault;
   // These say that etcd is gone, which stays true.
-  if (!isLasting || cause === 'memory-limit' || (cut?.down?.length && cause !== 'pause')) return [];
+  if (!isLasting || traits.has('kills') || (cut?.down?.length && !traits.has('freezes'))) return [];
   const untilMs = Math.min(fault.endsMs, fault.endMs);
   const away = awayStates(fault);
   const links = shaped ?? (cut ?? flaps)?.links ?? [];
@@ -56,5 +58,4 @@ export function absences(run: RecordedRun, fault: Fault): TimeSpan[] {
   });
 }
 
-export const absentMs = (run: RecordedRun, fault: Fault): number =>
-  sum(absences(run, fault).map(lengthOf));
+export const absentMs = (run: RecordedRun, fault: Fault): number => totalMs(absences(run, fault));

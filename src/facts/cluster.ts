@@ -1,8 +1,5 @@
-import type { Cut } from '../record/journal/events.ts';
-import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
-import { effectOf, type CutEffect } from './quorum.ts';
+import { eventsOf, memoized, type RecordedRun } from '../record/journal/recorded-run.ts';
 import { isExternal } from './external.ts';
-import { upAt } from './quorum-spans.ts';
 
 /**
  * The members of the cluster at time `t`, sorted by name. An added member counts from the moment etcd
@@ -11,7 +8,7 @@ import { upAt } from './quorum-spans.ts';
 export function membersAt(run: RecordedRun, t: number): string[] {
   const present = new Set<string>();
   const out = new Set<string>();
-  for (const event of run.events) {
+  for (const event of memberEvents(run)) {
     if (event.t > t) break;
     if (event.type === 'cluster.started') event.members.forEach(({ name }) => present.add(name));
     if (event.type === 'membership') {
@@ -45,10 +42,21 @@ export function neverStarted(run: RecordedRun): string[] {
   return votersAt(run, Infinity).filter((voter) => !started.some(({ name }) => name === voter));
 }
 
-/** The effect of a cut at time `t` on the voters of that time. Voters that are not running count as down. */
-export function effectAt(run: RecordedRun, t: number, cut: Cut): CutEffect {
-  const voters = votersAt(run, t);
-  const up = upAt(run, t);
-  const down = voters.filter((voter) => cut.down?.includes(voter) || !up.has(voter));
-  return effectOf(voters, { ...cut, down });
+/** The members that were starting or running just before `t`. */
+export function upAt(run: RecordedRun, t: number): ReadonlySet<string> {
+  const up = new Set<string>();
+  for (const event of memberEvents(run)) {
+    if (event.t >= t) break;
+    if (event.type === 'cluster.started') event.members.forEach(({ name }) => up.add(name));
+    if (event.type !== 'member.state') continue;
+    if (event.state === 'starting' || event.state === 'running') up.add(event.member);
+    else up.delete(event.member);
+  }
+  return up;
 }
+
+const memberEvents = memoized(({ events }: RecordedRun) =>
+  events.filter(
+    ({ type }) => type === 'cluster.started' || type === 'membership' || type === 'member.state',
+  ),
+);

@@ -1,6 +1,7 @@
 import { epochAt } from '../record/history/epoch.ts';
 import type { JournalEventOf } from '../record/journal/events.ts';
-import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
+import { eventsOf, perRun, type RecordedRun } from '../record/journal/recorded-run.ts';
+import type { Span } from './span.ts';
 
 type Election = JournalEventOf<'elected'>;
 
@@ -9,7 +10,7 @@ type Election = JournalEventOf<'elected'>;
  * Where drill cannot read every log, or `--log-level=warn` leaves elections out, the first report by most members stands
  * for an election. A report can be seconds late, so in a cluster that drill started it stands for none.
  */
-export function electionsOf(run: RecordedRun): Election[] {
+export const electionsOf = perRun((run: RecordedRun): readonly Election[] => {
   const logged = eventsOf(run, 'elected');
   if (run.history.began === undefined) return logged;
   const isComplete =
@@ -28,7 +29,46 @@ export function electionsOf(run: RecordedRun): Election[] {
     return report !== undefined && report.t < election.t ? report : election;
   });
   return [...dated, ...missing].toSorted((a, b) => a.t - b.t);
+});
+
+/** The time from the election of a leader until the next election. */
+export interface Reign extends Span {
+  readonly member: string;
+  readonly term: number;
+  /** Terms start again in each epoch. */
+  readonly epoch: number;
+  /** If false, no log records its election, and it starts when most members reported it. */
+  readonly isLogged: boolean;
+  /** When most members first reported it, if they did. */
+  readonly reportedMs: number | undefined;
+  /** The scenario transferred leadership to it. */
+  readonly wasAskedFor: boolean;
 }
+
+/** Every leader that a log or most members tell of, in order. */
+export const reignsOf = perRun((run: RecordedRun): readonly Reign[] => {
+  const logged = electionsOf(run);
+  const reported = reportedElections(run);
+  const unlogged = reported.filter((report) => !logged.some(inTermOf(run, report)));
+  // A second leader in a term is for `one-leader-per-term` to judge.
+  const all = [...logged, ...unlogged]
+    .toSorted((one, other) => one.t - other.t)
+    .filter((election, nth, sorted) => sorted.findIndex(inTermOf(run, election)) === nth);
+  return all.map((election, nth) => ({
+    member: election.member,
+    term: election.term,
+    epoch: epochAt(run.history.epochStarts ?? [], election.t),
+    startMs: election.t,
+    endMs: all[nth + 1]?.t ?? Infinity,
+    isLogged: logged.includes(election),
+    reportedMs: reported.find(inTermOf(run, election))?.t,
+    wasAskedFor: wasAskedFor(run, election),
+  }));
+});
+
+/** `--election-timeout` of the members, or its default. */
+export const electionTimeoutMs = (run: RecordedRun): number =>
+  Number(eventsOf(run, 'run.started')[0]?.spec['electionMs'] ?? 1000);
 
 /** The first report of a leader by most members, in each term. */
 export const reportedElections = (run: RecordedRun): Election[] =>

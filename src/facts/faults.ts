@@ -1,13 +1,14 @@
 import type { Cut, JournalEvent, JournalEventOf } from '../record/journal/events.ts';
+import type { FaultTrait } from '../record/journal/fault-traits.ts';
 import { eventsOf, memoized, type RecordedRun } from '../record/journal/recorded-run.ts';
 import { tooSlow } from './quorum.ts';
+import type { Span } from './span.ts';
 
 /** One fault of a run, in milliseconds since its start. `Infinity`: it did not happen. */
 export interface Fault {
   readonly id: string;
   readonly name: string;
-  /** The same, but of a flapping fault the name of the one that it repeats. */
-  readonly cause: string;
+  readonly traits: ReadonlySet<FaultTrait>;
   readonly title: string;
   /** What it did to the cluster, in past tense; absent in older journals. */
   readonly effect?: string;
@@ -26,7 +27,7 @@ export interface Fault {
   /** How long it does so in each cycle, at least. */
   readonly flapsForMs?: number;
   /** From `injectingMs` to `endsMs`, without the times in which a flapping fault certainly had no effect. */
-  readonly spells: readonly Pick<Fault, 'injectingMs' | 'endsMs'>[];
+  readonly spells: readonly Span[];
   /** Links that may be unusable because of heavy loss or a long delay. */
   readonly lossy?: Cut;
   /** It may slow down the whole Docker host. */
@@ -63,8 +64,6 @@ export interface Evidence {
   readonly text: string;
 }
 
-export const faultsThatDamageData = ['bit-flip', 'data-loss', 'truncate'];
-
 /** What etcd logs when it has cut off the damaged end of its write-ahead log. */
 export const repairedWal = /^(?:etcdserver: )?repaired WAL\b/;
 
@@ -85,20 +84,27 @@ export const faultsOf = memoized((run: RecordedRun): readonly Fault[] => {
 });
 
 /** Whether a fault may keep members from each other or from their clients. */
-export const maySeparate = ({ cut, flaps, lossy, cause }: Fault): boolean =>
-  (cut ?? flaps ?? lossy) !== undefined || cause === 'disk-stall';
+export const maySeparate = ({ cut, flaps, lossy, traits }: Fault): boolean =>
+  (cut ?? flaps ?? lossy) !== undefined || traits.has('stalls-disk');
 
-/** Whether a fault may delay every answer of its targets. */
-export const slowsTargets = ({ cause }: Fault): boolean =>
-  /^(cpu-.*|disk-(latency|noisy|stall|throttle)|file-descriptors|memory-limit|pool-full)$/.test(
-    cause,
-  );
+/** From the injection of a fault until its revert is verified. */
+export const spanOf = ({ injectingMs, overMs }: Fault): Span => ({
+  startMs: injectingMs,
+  endMs: overMs,
+});
+
+export const damagesData = ({ traits }: Fault): boolean =>
+  traits.has('corrupts-data') || traits.has('deletes-data');
+
+/** After the revert, TCP's backoff may last as long as the fault did. */
+export const backoffEndMs = ({ injectingMs, revertedMs }: Fault): number =>
+  2 * revertedMs - injectingMs;
 
 /** Whether a fault may have had an effect between two times: not while it was off, but until it was over. */
 export const mayAct = ({ spells, overMs }: Fault, fromMs: number, toMs: number): boolean =>
   spells.some(
-    ({ injectingMs, endsMs }, index) =>
-      injectingMs <= toMs && fromMs <= (index === spells.length - 1 ? overMs : endsMs),
+    ({ startMs, endMs }, index) =>
+      startMs <= toMs && fromMs <= (index === spells.length - 1 ? overMs : endMs),
   );
 
 function faultOf(
@@ -112,41 +118,36 @@ function faultOf(
   const injectedMs = at('fault.injected');
   const damageEndsMs =
     undo === 'irreversible' ? startedAgainMs(run, targets, injectedMs) : Infinity;
-  const leader = eventsOf(run, 'leader').findLast(({ t }) => t <= injecting.t)?.leader ?? null;
   const endsMs = Math.min(
     ...(['fault.healing', 'fault.left', 'fault.unproved', 'fault.lease-expired'] as const).map(at),
     damageEndsMs,
     lastMs,
   );
   const story = life.reduce(told, { state: 'injecting', proof: 'none', evidence: [] });
-  const cause = name === 'flapping' ? (injecting.parameters['fault'] as string) : name;
-  const naturalRevert = injecting.parameters['heal'] === 'natural' || cause === 'loss';
+  const traits = new Set(injecting.traits);
+  const naturalRevert = injecting.parameters['heal'] === 'natural' || traits.has('leaves-backoff');
   const healing = first(life, 'fault.healing');
   const off = healing?.pauses ?? [];
   const pauses = naturalRevert ? afterBackoff(injecting.t, off) : off;
   const lossy = injecting.lossy ?? slowCut(run, injecting);
-  const starts = [injecting.t, ...pauses.map(({ endMs }) => endMs)];
   return {
     id,
     name,
-    cause,
+    traits,
     title,
     ...(effect !== undefined && { effect }),
     targets,
     ...(injecting.shaped && { shaped: injecting.shaped }),
     isLasting: undo !== 'irreversible' && momentary !== true,
     ...(momentary && { isMomentary: true }),
-    leader: cut?.leader ?? leader,
+    leader: leaderAt(run, injecting),
     ...(cut !== undefined && { cut }),
     ...(injecting.flaps && { flaps: injecting.flaps }),
-    ...(name === 'flapping' && { flapsForMs: Number(injecting.parameters['on']) }),
+    ...(traits.has('repeats') && { flapsForMs: Number(injecting.parameters['on']) }),
     ...(lossy && { lossy }),
     loadsHost: injecting.loadsHost === true,
     naturalRevert,
-    spells: starts.map((injectingMs, nth) => ({
-      injectingMs: Math.min(injectingMs, endsMs),
-      endsMs: Math.min(pauses[nth]?.startMs ?? Infinity, endsMs),
-    })),
+    spells: spellsOf({ startMs: injecting.t, endMs: endsMs }, pauses),
     injectingMs: injecting.t,
     injectedMs,
     endsMs,
@@ -160,6 +161,17 @@ function faultOf(
     ...story,
     doubts: doubtsOf(title, life),
   };
+}
+
+const leaderAt = (run: RecordedRun, { cut, t }: JournalEventOf<'fault.injecting'>): string | null =>
+  cut?.leader ?? eventsOf(run, 'leader').findLast((report) => report.t <= t)?.leader ?? null;
+
+function spellsOf(whole: Span, pauses: readonly Span[]): Span[] {
+  const starts = [whole.startMs, ...pauses.map(({ endMs }) => endMs)];
+  return starts.map((startMs, nth) => ({
+    startMs: Math.min(startMs, whole.endMs),
+    endMs: Math.min(pauses[nth]?.startMs ?? Infinity, whole.endMs),
+  }));
 }
 
 /** Delays add up with those of the faults that are active already. */
@@ -181,11 +193,11 @@ const verifiedWithinMs = 500;
  * verified, which older journals do not show.
  */
 function flapsEndMs(
-  { name, parameters: { on, off, cycles } }: JournalEventOf<'fault.injecting'>,
+  { traits = [], parameters: { on, off, cycles } }: JournalEventOf<'fault.injecting'>,
   injectedMs: number,
   healing: JournalEventOf<'fault.healing'> | undefined,
 ): number {
-  if (name !== 'flapping') return Infinity;
+  if (!traits.includes('repeats')) return Infinity;
   const [onMs, offMs] = [Number(on), Number(off)];
   const countedMs = Math.min(onMs, offMs);
   const plannedMs = injectedMs + Number(cycles ?? Infinity) * (onMs + offMs) - offMs + countedMs;
@@ -196,11 +208,8 @@ function flapsEndMs(
 }
 
 /** What TCP's backoff leaves of each pause. It may last as long as the links have been unusable. */
-function afterBackoff<T extends Record<'startMs' | 'endMs', number>>(
-  injectingMs: number,
-  pauses: readonly T[],
-): T[] {
-  const left: T[] = [];
+function afterBackoff(injectingMs: number, pauses: readonly Span[]): Span[] {
+  const left: Span[] = [];
   for (const pause of pauses) {
     const startMs = 2 * pause.startMs - (left.at(-1)?.endMs ?? injectingMs);
     if (startMs < pause.endMs) left.push({ ...pause, startMs });

@@ -5,6 +5,10 @@ import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
 export const wasCutShort = (run: RecordedRun): boolean =>
   eventsOf(run, 'load.started').length > 0 && eventsOf(run, 'load.ended').length === 0;
 
+/** When the load had ended; `Infinity` if it never did. */
+export const loadEndMs = (run: RecordedRun): number =>
+  eventsOf(run, 'load.ended').at(-1)?.t ?? Infinity;
+
 /** At the end of a run, clients go on until a write is acknowledged, at most for this long: more than an election takes by default. */
 export const lastWriteWithinMs = 5000;
 

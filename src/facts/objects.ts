@@ -1,7 +1,7 @@
 import { epochAt, type EpochStart, keptRevisions } from '../record/history/epoch.ts';
 import { observed, type RecordedRun } from '../record/journal/recorded-run.ts';
 import type { ObjectWrite } from '../record/objects.ts';
-import { lengthOf, type TimeSpan } from './write-gaps.ts';
+import { lengthOf, type Span } from './span.ts';
 
 /** A write with the API server that answered it. */
 export interface SentWrite extends ObjectWrite {
@@ -60,7 +60,7 @@ export function undoneWrites(
   fromEpoch?: number,
 ): {
   readonly writes: number;
-  readonly longest?: TimeSpan;
+  readonly longest?: Span;
 } {
   const kept = keptRevisions(starts);
   const stored = fromEpoch === undefined ? observed(run, 'stored-objects').at(-1)?.objects : {};
@@ -87,7 +87,7 @@ export const mayHaveUndoneMore = (run: RecordedRun): boolean =>
   observed(run, 'api-server').length > 0 && (run.history.epochStarts ?? []).length > 0;
 
 /** The times in which no API server accepted a write, from the first one until clients stopped. */
-export function objectGaps(writes: readonly SentWrite[]): TimeSpan[] {
+export function objectGaps(writes: readonly SentWrite[]): Span[] {
   // A full database still accepts deletions.
   let isFull = false;
   const accepted = writes.filter(({ verb, outcome, error = '' }) => {

@@ -1,7 +1,7 @@
 import { eventsOf, observed, type RecordedRun } from '../record/journal/recorded-run.ts';
-import { faultsOf, faultsThatDamageData } from './faults.ts';
-import { restoredAloneIn, whenReplaced } from './replaced-files.ts';
+import { damagesData, faultsOf } from './faults.ts';
 import { quorumSpans } from './quorum-spans.ts';
+import { restoredAloneIn, whenReplaced } from './replaced-files.ts';
 
 /**
  * What each cluster had that was started from the disks of a power cut, with the number of the cut from 1. Cuts with
@@ -24,21 +24,23 @@ const clonesWithinMs = 1000;
 function includesDamage(run: RecordedRun, atMs: number): boolean {
   const states = eventsOf(run, 'member.state').filter(({ t }) => t <= atMs);
   const damages = [
-    ...faultsOf(run).filter(({ name }) => faultsThatDamageData.includes(name)),
-    ...restoredAloneIn(run).map(({ name, member = '', t }) => ({
-      name,
+    ...faultsOf(run)
+      .filter(damagesData)
+      .map((fault) => ({ ...fault, isDeleted: fault.traits.has('deletes-data') })),
+    ...restoredAloneIn(run).map(({ member = '', t }) => ({
+      isDeleted: false,
       targets: [member],
       injectingMs: t,
     })),
   ].filter(({ injectingMs }) => injectingMs <= atMs + clonesWithinMs);
-  return damages.some(({ name, targets, injectingMs }) =>
+  return damages.some(({ isDeleted, targets, injectingMs }) =>
     targets.some((member) => {
       const own = states.filter((change) => change.member === member);
       const since = (state: string) =>
         own.find((each) => each.t >= injectingMs && each.state === state);
       if (since('removed') || whenReplaced(run, member, injectingMs) < atMs) return false;
       // A start replaces deleted files, if it succeeds, but not corrupt ones.
-      const start = name === 'data-loss' && since('starting');
+      const start = isDeleted && since('starting');
       if (start && hasAnswered(run, member, start.t, atMs)) return false;
       const { state = 'running' } = own.at(-1) ?? {};
       // A killed member is part of a cut only if the quorum needs it.
@@ -59,6 +61,6 @@ function lacksQuorum(run: RecordedRun, atMs: number): boolean {
   const states = new Map(changes.map(({ member, state }) => [member, state]));
   const starting = [...states.values()].filter((state) => state === 'starting').length;
   return quorumSpans(run).some(
-    ({ fromMs, toMs, spare }) => fromMs <= atMs && atMs <= toMs && spare < starting,
+    ({ startMs, endMs, spare }) => startMs <= atMs && atMs <= endMs && spare < starting,
   );
 }

@@ -1,79 +1,53 @@
-import { quorum } from './quorum.ts';
-import type { JournalEvent } from '../record/journal/events.ts';
 import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
+import { votersAt } from './cluster.ts';
+import { type Downtime, downtimesOf } from './downtimes.ts';
+import { quorum } from './quorum.ts';
+import { contains, type Span } from './span.ts';
 
-/** A time span in which the voters and their state stayed the same. */
-export interface QuorumSpan {
-  readonly fromMs: number;
-  readonly toMs: number;
+/** A span in which the numbers of voters, and of those that were up, stayed the same. */
+export interface QuorumSpan extends Span {
   readonly voters: number;
-  /** Voters that were starting or running. */
   readonly up: number;
   /** Voters beyond the quorum; below 0 the quorum was lost. */
   readonly spare: number;
 }
 
-/** Splits the run, from the start of the cluster to the end of the load, into spans. */
-export function quorumSpans(run: RecordedRun): QuorumSpan[] {
-  const voters = new Set<string>();
-  const up = new Set<string>();
-  const learners = learnersFromStart(run);
-  const endMs = eventsOf(run, 'load.ended').at(-1)?.t ?? run.events.at(-1)?.t ?? 0;
-  const spans: QuorumSpan[] = [];
-  let current: QuorumSpan | undefined;
-  const continueTo = (t: number): void => {
-    const running = [...voters].filter((voter) => up.has(voter)).length;
-    if (current?.voters === voters.size && current.up === running && t < endMs) return;
-    if (current !== undefined && t > current.fromMs) spans.push({ ...current, toMs: t });
-    const spare = running - quorum(voters.size);
-    current = { fromMs: t, toMs: endMs, voters: voters.size, up: running, spare };
+/** Counts the voters from the start of the cluster to the end of the load. `countsAsDown` chooses the part of each downtime. */
+export function quorumSpans(
+  run: RecordedRun,
+  countsAsDown: (downtime: Downtime) => Span = untilStarted,
+): QuorumSpan[] {
+  const whole = {
+    startMs: eventsOf(run, 'cluster.started')[0]?.t ?? Infinity,
+    endMs: eventsOf(run, 'load.ended').at(-1)?.t ?? run.events.at(-1)?.t ?? 0,
   };
-  for (const event of run.events) {
-    if (event.t >= endMs) break;
-    if (!apply(event, voters, up)) continue;
-    for (const learner of learners) voters.delete(learner);
-    if (voters.size > 0) continueTo(event.t);
-  }
-  continueTo(endMs);
-  return spans;
+  const down = downtimesOf(run).map((each) => ({ ...countsAsDown(each), member: each.member }));
+  const changes = [
+    whole.startMs,
+    ...eventsOf(run, 'membership').map(({ t }) => t),
+    ...down.flatMap(({ startMs, endMs }) => [startMs, endMs]),
+  ];
+  const counts = changes
+    .filter((t) => contains(whole, t))
+    .toSorted((one, other) => one - other)
+    .map((t) => {
+      const voters = votersAt(run, t);
+      const absent = new Set(down.filter((each) => contains(each, t)).map(({ member }) => member));
+      return { t, voters: voters.length, up: voters.filter((each) => !absent.has(each)).length };
+    })
+    .filter(
+      ({ voters, up }, nth, all) => voters !== all[nth - 1]?.voters || up !== all[nth - 1]?.up,
+    );
+  return counts.map(({ t, voters, up }, nth) => ({
+    startMs: t,
+    endMs: counts[nth + 1]?.t ?? whole.endMs,
+    voters,
+    up,
+    spare: up - quorum(voters),
+  }));
 }
 
-/** An external cluster may have learners. Those that drill adds have a `membership` event. */
-function learnersFromStart(run: RecordedRun): string[] {
-  const changed = new Set(eventsOf(run, 'membership').map(({ member }) => member));
-  return eventsOf(run, 'view').flatMap(({ member, learner }) =>
-    learner === true && !changed.has(member) ? member : [],
-  );
-}
-
-/** The members that were starting or running at `t`. */
-export function upAt(run: RecordedRun, t: number): ReadonlySet<string> {
-  const up = new Set<string>();
-  for (const event of run.events) {
-    if (event.t >= t) break;
-    apply(event, new Set(), up);
-  }
-  return up;
-}
-
-/** Updates both sets; returns whether the event is about voters or member states. */
-function apply(event: JournalEvent, voters: Set<string>, up: Set<string>): boolean {
-  switch (event.type) {
-    case 'cluster.started':
-      for (const { name } of event.members) {
-        voters.add(name);
-        up.add(name);
-      }
-      return true;
-    case 'membership':
-      if (event.standing === 'voter') voters.add(event.member);
-      else voters.delete(event.member);
-      return true;
-    case 'member.state':
-      if (event.state === 'starting' || event.state === 'running') up.add(event.member);
-      else up.delete(event.member);
-      return true;
-    default:
-      return false;
-  }
-}
+const untilStarted = ({ recordedMs, releasedMs }: Downtime): Span => ({
+  startMs: recordedMs,
+  endMs: releasedMs,
+});

@@ -16,7 +16,7 @@ export const whenReplaced = (run: RecordedRun, name: string, sinceMs: number): n
         kind === 'restore' ? startedMs : [],
       ),
       ...faultsOf(run).flatMap((fault) =>
-        fault.name === 'data-loss' && fault.targets.includes(name) ? fault.injectingMs : [],
+        fault.traits.has('deletes-data') && fault.targets.includes(name) ? fault.injectingMs : [],
       ),
     ].filter((t) => t > sinceMs),
   );

@@ -3,11 +3,11 @@ import { listed } from '../lib/listed.ts';
 import type { JournalEventOf } from '../record/journal/events.ts';
 import { eventsOf, observed, type RecordedRun } from '../record/journal/recorded-run.ts';
 import { rehearsalOf } from '../record/rehearsal.ts';
-import { votersAt } from './cluster.ts';
+import { upAt, votersAt } from './cluster.ts';
 import { wasIdle } from './idle.ts';
-import { upAt } from './quorum-spans.ts';
+import { lengthOf } from './span.ts';
 import { isExplained } from './stalled.ts';
-import { onlyReads, writesOf } from './write-gaps.ts';
+import { onlyReads, writesOf } from './writes.ts';
 
 /** One step of the drill. `running`: drill was killed during it, so it lasts until the end of the run. */
 export interface Step
@@ -81,9 +81,8 @@ export function failedOutsideSteps(run: RecordedRun): Step | undefined {
 }
 
 /** What did not happen in time says nothing about etcd if stalls of the machine explain half of that time. */
-export function wasStalled(run: RecordedRun, { startMs, endMs }: Step): boolean {
-  return isExplained(run, { fromMs: startMs, toMs: endMs, forMs: (endMs - startMs) / 2 });
-}
+export const wasStalled = (run: RecordedRun, step: Step): boolean =>
+  isExplained(run, step, lengthOf(step) / 2);
 
 /** The steps of the scenario with this id, or else those whose names begin with it, in the order they began. */
 export function stepsWithId(run: RecordedRun, id: string): Step[] {

@@ -1,9 +1,9 @@
 import type { JournalEventOf } from '../record/journal/events.ts';
 import { eventsOf, outOfMemory, type RecordedRun } from '../record/journal/recorded-run.ts';
-import { votersAt } from './cluster.ts';
+import { upAt, votersAt } from './cluster.ts';
+import { electionTimeoutMs } from './elections.ts';
 import { isExternal } from './external.ts';
 import type { Fault } from './faults.ts';
-import { upAt } from './quorum-spans.ts';
 import { recoveriesOf } from './steps.ts';
 
 /** When drill took members down, until the end of the load. */
@@ -30,15 +30,15 @@ export const stopsBeside = (run: RecordedRun, faults: readonly Fault[]) =>
 
 /** Most faults take a member down only while they are injected or reverted. */
 const mayStop = (
-  { name, flaps, isLasting, injectingMs, injectedMs, endsMs, overMs }: Fault,
+  { traits, flaps, isLasting, injectingMs, injectedMs, endsMs, overMs }: Fault,
   t: number,
 ) =>
   injectingMs <= t &&
   t <= overMs &&
   (t <= injectedMs ||
     (isLasting && t >= endsMs) ||
-    name === 'crash-loop' ||
-    (name === 'flapping' && !flaps?.links.length));
+    traits.has('restarts') ||
+    (traits.has('repeats') && !flaps?.links.length));
 
 /** A running voter lost its containers, but is still in the member list. */
 export const isDiscard = (
@@ -62,8 +62,7 @@ const seenWithinMs = 500;
 /** On a host, the next process may answer before drill has noticed the exit. */
 const noticedWithinMs = 2000;
 /** etcd waits up to 5 s and two election timeouts for its successor, and as long for the clients of each of two listeners. */
-const shutdownMs = (run: RecordedRun): number =>
-  3 * (5000 + 2 * Number(eventsOf(run, 'run.started')[0]?.spec['electionMs'] ?? 1000));
+const shutdownMs = (run: RecordedRun): number => 3 * (5000 + 2 * electionTimeoutMs(run));
 
 /** Lines of etcd and of Go, as JSON or as text. */
 export const isCrash = ({ detail = '' }: Pick<JournalEventOf<'member.state'>, 'detail'>): boolean =>

@@ -1,5 +1,5 @@
 import { objectGaps } from '../facts/objects.ts';
-import { lengthOf } from '../facts/write-gaps.ts';
+import { lengthOf } from '../facts/span.ts';
 import { agreesWithinMs, type ObjectWrite } from '../record/objects.ts';
 
 /** gRPC waits up to 144 s between two attempts, and then the cache has to be filled again. */

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { butStalled } from '../assertions/evidence/stalls.ts';
+import { butStalled } from '../assertions/time/excuses.ts';
 import { stalledMs } from '../facts/stalled.ts';
 import { failedOutsideSteps, stepsOf, wasStalled } from '../facts/steps.ts';
 import { DrillError, exitCode, messageOf } from '../lib/errors.ts';
@@ -12,7 +12,7 @@ import type { Verdict } from '../record/verdict.ts';
 import { bottlenecksIn } from './bottlenecks.ts';
 import type { HistoryChecker } from './history-checker.ts';
 import { assertionsOf, judge } from './judge.ts';
-import { type Outcome, type TimelineEnd, gravestOf, outcomeOf } from './outcome.ts';
+import { gravestOf, type Outcome, outcomeOf, type TimelineEnd } from './outcome.ts';
 import type { Recorder } from './recorder.ts';
 import type { DrillRun } from './run-drill.ts';
 import { ScenarioError } from './scenario-error.ts';
@@ -70,7 +70,7 @@ function excuseStall(end: TimelineEnd, run: RecordedRun): TimelineEnd {
   // A scenario may have caught the error of an earlier step, or wait outside of any.
   const step = stepsOf(run).findLast(({ error }) => error === message) ?? failedOutsideSteps(run);
   if (code !== exitCode.violated || step === undefined || !wasStalled(run, step)) return end;
-  const stoodMs = stalledMs(run, step.startMs, step.endMs);
+  const stoodMs = stalledMs(run, step);
   if (stoodMs < shortestWaitMs && !message.startsWith('Timed out')) return end;
   const reason = message + butStalled(stoodMs);
   return { kind: 'failed', error: new DrillError(reason, exitCode.inconclusive, end.error) };

@@ -1,13 +1,10 @@
 import { z } from 'zod';
 import { type Assertion, conclude, shorten } from '../assertions/assertion.ts';
-import { excuseAbandoned } from '../assertions/evidence/abandoned.ts';
-import { excuseAssumed } from '../assertions/evidence/election-bound.ts';
-import { excuseForeignStops } from '../assertions/evidence/foreign-stops.ts';
-import { excuseStalls } from '../assertions/evidence/stalls.ts';
 import { historyChecks } from '../assertions/history-checks.ts';
 import { membersSurvive } from '../assertions/members-survive.ts';
 import { generalAssertions, kubernetesAssertions } from '../assertions/registry.ts';
 import { survivesPowerCuts } from '../assertions/survives-power-cuts.ts';
+import { excuse } from '../assertions/time/excuses.ts';
 import type { PropertyResult } from '../checker/result.ts';
 import { messageOf } from '../lib/errors.ts';
 import type { History } from '../record/history/history.ts';
@@ -84,8 +81,7 @@ async function judgeOne(
       cut !== undefined && (wasRead() || lacksStart(run))
         ? provenPart(found.data, cut)
         : found.data;
-    const excuses = [excuseAbandoned, excuseForeignStops, excuseStalls, excuseAssumed];
-    return shorten(excuses.reduce((left, excuse) => excuse(run, left), verdict));
+    return shorten(excuse(run, verdict));
   } catch (error) {
     return conclude(assertion, { gaps: [`The check itself failed: ${messageOf(error)}`] });
   }

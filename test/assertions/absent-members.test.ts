@@ -1,12 +1,9 @@
 import { expect, test } from 'vitest';
-import { elects } from '../../src/assertions/elects.ts';
 import { keepsQuorum } from '../../src/assertions/keeps-quorum.ts';
 import { membersServe } from '../../src/assertions/members-serve.ts';
 import type { JournalEvent } from '../../src/record/journal/events.ts';
 import {
   election,
-  faultEvents,
-  isolate,
   load,
   membership,
   memberState,
@@ -18,39 +15,6 @@ import {
 } from '../fixtures/run-builder.ts';
 
 const healthy = [...election('m1', 2, 50), ...load({ endMs: 40_000 }), stillRunning(41_000)];
-
-/** A learner is down from 3 s on, so everything later is judged in phases. */
-const withLearnerDown = (...events: JournalEvent[]) =>
-  elects().judge(
-    runOf({
-      events: [
-        ...healthy,
-        membership('m4', 'learner', 1000),
-        memberState('m4', 'running', 1300),
-        memberState('m4', 'killed', 3000),
-        ...events,
-      ],
-    }),
-  );
-
-test('`elects` times a restart of the leader from its kill while another member is down', () => {
-  const restart = [
-    memberState('m1', 'killed', 10_000),
-    memberState('m1', 'starting', 10_150),
-    memberState('m1', 'running', 10_500),
-  ];
-  expect(withLearnerDown(...restart, ...election('m2', 3, 11_700)).summary).toMatch(
-    /^New leader in 1.7 s \(limit/,
-  );
-  expect(withLearnerDown(...restart, ...election('m2', 3, 15_600)).status).toBe('inconclusive');
-});
-
-test('`elects` says that an election which was already under way took longer', () => {
-  const shortCut = faultEvents({ cut: isolate(['m1']), healingMs: 11_400 });
-  expect(withLearnerDown(...shortCut, ...election('m2', 3, 11_700)).summary).toMatch(
-    /^New leader in 200 ms or more/,
-  );
-});
 
 test('`keepsQuorum` does not count a member that is added again until it runs', () => {
   const expelled = (member: string, t: number): JournalEvent[] => [

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { certificatesCurrent } from '../../src/assertions/certificates-current.ts';
-import { excuseStalls } from '../../src/assertions/evidence/stalls.ts';
+import { excuse } from '../../src/assertions/time/excuses.ts';
 import { runOf } from '../fixtures/run-builder.ts';
 
 const judged = (...shown: readonly { client: string; peer: string; wasKept?: true }[]) =>
@@ -48,7 +48,7 @@ test('is inconclusive without a rotation', () => {
 
 test('a stall of the machine explains a missing certificate, but no old one', () => {
   const stalled = runOf({ events: [{ type: 'stall', t: 0, where: 'drill', lastedMs: 2900 }] });
-  const statusOf = (client: string) => excuseStalls(stalled, judged({ client, peer: 'B2' })).status;
+  const statusOf = (client: string) => excuse(stalled, judged({ client, peer: 'B2' })).status;
   expect(statusOf('no certificate')).toBe('inconclusive');
   expect(statusOf('A1')).toBe('violated');
 });

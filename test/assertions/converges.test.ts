@@ -1,19 +1,19 @@
 import { expect, test } from 'vitest';
 import { converges } from '../../src/assertions/converges.ts';
-import { excuseStalls } from '../../src/assertions/evidence/stalls.ts';
+import { excuse } from '../../src/assertions/time/excuses.ts';
 import type { JournalEvent } from '../../src/record/journal/events.ts';
 import {
   faultEvents,
   finalState,
   isolate,
-  membership,
+  load,
   membersDown,
+  membership,
   memberState,
   notOk,
   put,
   runOf,
   three,
-  load,
   view,
 } from '../fixtures/run-builder.ts';
 
@@ -119,7 +119,7 @@ test('cannot tell whether members agree if the machine stalls while they are rea
     );
     const stall: JournalEvent = { type: 'stall', t: 29_900, where: 'drill', lastedMs };
     const run = runOf({ events: [...finals, stall] });
-    return excuseStalls(run, judge(run)).status;
+    return excuse(run, judge(run)).status;
   };
   for (const last of [{ healthy: false }, { revision: 5119, hash: 4 }]) {
     expect(judged(6000, last)).toBe('inconclusive');

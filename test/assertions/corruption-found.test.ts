@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { corruptionFound } from '../../src/assertions/corruption-found.ts';
+import { excuse } from '../../src/assertions/time/excuses.ts';
 import { parseLogLine } from '../../src/cluster/parse-log.ts';
 import type { JournalEvent } from '../../src/record/journal/events.ts';
-import { memberState, notOk, runOf, load } from '../fixtures/run-builder.ts';
-import { excuseStalls } from '../../src/assertions/evidence/stalls.ts';
+import { load, memberState, notOk, runOf } from '../fixtures/run-builder.ts';
 
 const { judge } = corruptionFound();
 
@@ -176,7 +176,7 @@ test.for([
       { type: 'step.ended', t: 12_000, step, outcome: 'failed', exitCode },
     ],
   });
-  expect(excuseStalls(run, judge(run)).status).toBe(status);
+  expect(excuse(run, judge(run)).status).toBe(status);
 });
 
 test('is inconclusive if etcd raised an alarm that the scenario did not record', () => {

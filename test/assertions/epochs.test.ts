@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { durable } from '../../src/assertions/durable.ts';
-import { excuseStalls } from '../../src/assertions/evidence/stalls.ts';
 import { historyAssertion } from '../../src/assertions/history-checks.ts';
+import { excuse } from '../../src/assertions/time/excuses.ts';
 import type { EpochStart, RecordedEpochStart } from '../../src/record/history/epoch.ts';
 import type { KeyValue, Operation, WatchEvent } from '../../src/record/history/operation.ts';
 import { apiServer } from '../fixtures/objects.ts';
@@ -602,7 +602,7 @@ test.each([
   const { events, history } = restoredRun();
   const stall = { type: 'stall', t: 62, where: 'drill', lastedMs } as const;
   const run = { events: [...events, stall], history };
-  expect(excuseStalls(run, durableAllowing({ within: '10ms' })(run)).status).toBe(status);
+  expect(excuse(run, durableAllowing({ within: '10ms' })(run)).status).toBe(status);
 });
 
 test.each([

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { fsyncWithin } from '../../src/assertions/fsync-within.ts';
-import { excuseStalls } from '../../src/assertions/evidence/stalls.ts';
+import { excuse } from '../../src/assertions/time/excuses.ts';
 import type { JournalEvent } from '../../src/record/journal/events.ts';
 import {
   faultEvents,
@@ -112,7 +112,7 @@ test('a stall of the machine excuses only slow syncs near it', () => {
         stall,
       ],
     });
-    return excuseStalls(run, fsyncWithin({ p99: '100ms', of: 'targets' }).judge(run)).status;
+    return excuse(run, fsyncWithin({ p99: '100ms', of: 'targets' }).judge(run)).status;
   };
   expect(judged(12_800)).toBe('inconclusive');
   expect(judged(11_800)).toBe('violated');
@@ -153,7 +153,7 @@ test('a member without syncs is not part of the quorum, however a stall came', (
   );
   const run = runOf({ events: [...two, memberState('m3', 'killed', 500), stall] });
   const verdict = fsyncWithin({ p99: '100ms', of: 'quorum' }).judge(run);
-  expect(excuseStalls(run, verdict).status).toBe('violated');
+  expect(excuse(run, verdict).status).toBe('violated');
 });
 
 test('a learner counts among the targets, but not for the quorum', () => {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { excuseStalls } from '../../src/assertions/evidence/stalls.ts';
 import { informersCurrent } from '../../src/assertions/informers-current.ts';
+import { excuse } from '../../src/assertions/time/excuses.ts';
 import type { InformerEvent } from '../../src/record/objects.ts';
 import { apiServer, storedObjects } from '../fixtures/objects.ts';
 import { runOf } from '../fixtures/run-builder.ts';
@@ -45,7 +45,7 @@ test('is inconclusive if the machine was stalled for most of the time that was l
     const stall = { type: 'stall', t: 29_000, where: 'Docker host', lastedMs } as const;
     const stale = apiServer('m1', stored, { events: told.slice(0, -1) });
     const run = runOf({ events: [stall, storedObjects(stored), stale] });
-    return excuseStalls(run, informersCurrent().judge(run)).status;
+    return excuse(run, informersCurrent().judge(run)).status;
   };
   expect(verdictAfter(25_000)).toBe('inconclusive');
   expect(verdictAfter(10_000)).toBe('violated');

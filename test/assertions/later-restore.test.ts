@@ -77,7 +77,7 @@ test('an election before a restore does not stand for one of the same term after
   ];
   expect(elects().judge(restored(events, [10_000, 11_600], [50_000, 55_400]))).toMatchObject({
     status: 'inconclusive',
-    summary: expect.stringContaining('before m1 was elected at 55.3 s'),
+    summary: expect.stringContaining('5.3 s (limit 4.2 s): m1, term 3'),
   });
 });
 

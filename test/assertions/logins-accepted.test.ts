@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { loginsAccepted } from '../../src/assertions/logins-accepted.ts';
+import { excuse } from '../../src/assertions/time/excuses.ts';
 import { runOf } from '../fixtures/run-builder.ts';
-import { excuseStalls } from '../../src/assertions/evidence/stalls.ts';
 
 const judged = (...logins: readonly { kept: boolean; refused?: string }[]) =>
   loginsAccepted().judge(
@@ -47,7 +47,7 @@ test.for([
       { type: 'observation', t: 9001, name: 'login', member: 'm1', data },
     ],
   });
-  expect(excuseStalls(run, loginsAccepted().judge(run)).status).toBe(status);
+  expect(excuse(run, loginsAccepted().judge(run)).status).toBe(status);
 });
 
 test('is inconclusive if an observation that may be a refusal cannot be read', () => {

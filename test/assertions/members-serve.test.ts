@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { excuseStalls } from '../../src/assertions/evidence/stalls.ts';
 import { membersServe } from '../../src/assertions/members-serve.ts';
+import { excuse } from '../../src/assertions/time/excuses.ts';
 import type { Operation } from '../../src/record/history/operation.ts';
 import type { JournalEvent } from '../../src/record/journal/events.ts';
 import {
@@ -33,7 +33,7 @@ const requests = (failing: (member: string, t: number) => boolean): Operation[] 
 const judged = (operations: readonly Operation[], ...events: JournalEvent[]) => {
   const members = operations.every(({ member }) => member === 'm1') ? ['m1'] : three;
   const run = runOf({ members, events: [...use, ...events], operations });
-  return excuseStalls(run, membersServe({ within: '1s', during: 'use' }).judge(run));
+  return excuse(run, membersServe({ within: '1s', during: 'use' }).judge(run));
 };
 const isDown = (member: string, t: number) => member === 'm3' && t >= 12_000 && t < 15_000;
 const stall = (t: number, lastedMs: number): JournalEvent => ({

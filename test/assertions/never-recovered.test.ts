@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { converges } from '../../src/assertions/converges.ts';
-import { excuseStalls } from '../../src/assertions/evidence/stalls.ts';
+import { excuse } from '../../src/assertions/time/excuses.ts';
 import type { Operation } from '../../src/record/history/operation.ts';
 import type { JournalEvent } from '../../src/record/journal/events.ts';
 import {
@@ -39,7 +39,7 @@ function judged(operations: readonly Operation[], ...events: JournalEvent[]) {
     events: [...load({ endMs: 88_000 }), ...faultEvents(), ...events],
     operations,
   });
-  return excuseStalls(run, converges().judge(run));
+  return excuse(run, converges().judge(run));
 }
 
 test('fails if members hang for good after random faults', () => {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { excuseStalls } from '../../src/assertions/evidence/stalls.ts';
 import { othersSpared } from '../../src/assertions/others-spared.ts';
+import { excuse } from '../../src/assertions/time/excuses.ts';
 import type { Operation } from '../../src/record/history/operation.ts';
 import type { JournalEvent } from '../../src/record/journal/events.ts';
 import {
@@ -75,7 +75,7 @@ test('a stall of the machine excuses only slow answers near it', () => {
   const judgedWith = (t: number) => {
     const stall: JournalEvent = { type: 'stall', t, where: 'drill', lastedMs: 600 };
     const run = runOf({ events: [long, stall], operations });
-    return excuseStalls(run, assertion.judge(run)).status;
+    return excuse(run, assertion.judge(run)).status;
   };
   expect(judgedWith(5400)).toBe('inconclusive');
   expect(judgedWith(12_000)).toBe('violated');
@@ -301,7 +301,7 @@ test.for<[string, JournalEvent, string]>([
   ['a later stall', { type: 'stall', t: 6900, where: 'drill', lastedMs: 450 }, 'violated'],
 ])('a member is silent during %s', ([, event, status]) => {
   const run = runOf({ events: [spared, event], operations: [...calm, hang(5000, 600)] });
-  expect(excuseStalls(run, assertion.judge(run)).status).toBe(status);
+  expect(excuse(run, assertion.judge(run)).status).toBe(status);
 });
 
 const aPut = { kind: 'put', key: 'k', value: 'v' } as const;

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { durable } from '../../src/assertions/durable.ts';
-import { excuseStalls } from '../../src/assertions/evidence/stalls.ts';
 import { survivesPowerCuts } from '../../src/assertions/survives-power-cuts.ts';
+import { excuse } from '../../src/assertions/time/excuses.ts';
 import type { JournalEvent } from '../../src/record/journal/events.ts';
 import {
   faultEvents,
@@ -98,7 +98,7 @@ test('cannot tell whether a cluster starts while the machine is stalled', () => 
   const stall: JournalEvent = { type: 'stall', t: 51_000, where: 'drill', lastedMs: 40_000 };
   const judged = (failure: string, events: JournalEvent[], startedMs = 10_000) => {
     const run = runOf({ events: [...events, { ...cut({ failure, startedMs }), t: 52_000 }] });
-    return excuseStalls(run, judge(run));
+    return excuse(run, judge(run));
   };
   const silent = 'm1 did not answer: no answer within 1 s';
   expect(judged(silent, [])).toMatchObject({ status: 'violated' });

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { excuseStalls } from '../../src/assertions/evidence/stalls.ts';
 import { throughput } from '../../src/assertions/throughput.ts';
+import { excuse } from '../../src/assertions/time/excuses.ts';
 import { loadSpec, mostWrites } from '../../src/load/spec.ts';
 import type { JournalEvent } from '../../src/record/journal/events.ts';
 import { figureKinds, figuresOf } from '../../src/report/matrix/figures.ts';
@@ -142,7 +142,7 @@ test('is inconclusive if the machine stood still for the time that is missing', 
   const judgedWith = (lastedMs: number) => {
     const stall: JournalEvent = { type: 'stall', t: 2500, where: 'drill', lastedMs };
     const run = runOf({ events: [...events, stall], operations });
-    return excuseStalls(run, judged(20, run)).status;
+    return excuse(run, judged(20, run)).status;
   };
   expect(judgedWith(1000)).toBe('inconclusive');
   expect(judgedWith(900)).toBe('violated');

@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Assertion } from '../../src/assertions/assertion.ts';
 import { elects } from '../../src/assertions/elects.ts';
-import { excuseStalls } from '../../src/assertions/evidence/stalls.ts';
 import { exercised } from '../../src/assertions/exercised.ts';
 import { isolatedRefuses } from '../../src/assertions/isolated-refuses.ts';
 import { keepsQuorum } from '../../src/assertions/keeps-quorum.ts';
@@ -9,6 +8,7 @@ import { oneLeaderPerTerm } from '../../src/assertions/one-leader-per-term.ts';
 import { recoversWithin } from '../../src/assertions/recovers-within.ts';
 import { stableLeader } from '../../src/assertions/stable-leader.ts';
 import { throughput } from '../../src/assertions/throughput.ts';
+import { excuse } from '../../src/assertions/time/excuses.ts';
 import { writeGapWithin } from '../../src/assertions/write-gap-within.ts';
 import { acknowledgedWrite } from '../../src/record/history/operation.ts';
 import { eventsOf, type RecordedRun } from '../../src/record/journal/recorded-run.ts';
@@ -70,7 +70,7 @@ test(`the checks agree with the truth of ${cases} simulated runs`, { timeout: 3_
   for (let seed = 1; seed <= cases; seed += 1) {
     const truth = simulate(seeded(seed));
     for (const [check, allowedBy] of checks) {
-      const { status, summary, measurements } = excuseStalls(truth.run, check.judge(truth.run));
+      const { status, summary, measurements } = excuse(truth.run, check.judge(truth.run));
       const over = measurements.find(({ value, bound = Infinity }) => value > bound);
       if (status === 'held' && over !== undefined)
         expect.fail(`seed ${seed}: ${check.name} passed, but ${over.name} is over its limit`);

@@ -1,15 +1,15 @@
 import { expect, test } from 'vitest';
-import { excuseStalls } from '../../src/assertions/evidence/stalls.ts';
+import { excuse } from '../../src/assertions/time/excuses.ts';
 import { writeGapWithin } from '../../src/assertions/write-gap-within.ts';
 import type { JournalEvent } from '../../src/record/journal/events.ts';
 import {
   faultEvents,
   leaderSeen,
+  load,
+  memberState,
   notOk,
   put,
   runOf,
-  load,
-  memberState,
 } from '../fixtures/run-builder.ts';
 
 const assertion = writeGapWithin('500ms', { during: 'defragment' });
@@ -144,7 +144,7 @@ test('a stall of the machine excuses only the gap that it was in', () => {
   const judged = (t: number) => {
     const stall: JournalEvent = { type: 'stall', t, where: 'drill', lastedMs: 400 };
     const run = runOf({ events: [...events, stall], operations });
-    return excuseStalls(run, assertion.judge(run)).status;
+    return excuse(run, assertion.judge(run)).status;
   };
   expect(judged(1800)).toBe('inconclusive');
   expect(judged(2400)).toBe('violated');
@@ -169,7 +169,7 @@ test('rejects writes that stop for good after the last step', () => {
     events: [...load({ endMs: 11_000 }), ...events, stall],
     operations: [...steady(500, 1200), ...steady(1800, 5000), ...tries],
   });
-  expect(excuseStalls(stalled, assertion.judge(stalled)).status).toBe('violated');
+  expect(excuse(stalled, assertion.judge(stalled)).status).toBe('violated');
 });
 
 test.each([

@@ -75,7 +75,7 @@ test('a scenario whose faults overlap is judged by what was cut and down at each
   await using run = await startRun([file.path]);
   const { exitCode, stdout } = await run.ended;
   expect(exitCode, endingWithReasons(stdout)).toBe(0);
-  expect(stdout).toMatch(/New leader .*of \d phases/);
+  expect(stdout).toMatch(/New leader .*slowest of 2 elections/);
 });
 
 async function expectPass({ words, members, cutOff, elects, etcd }: Variant): Promise<void> {

@@ -74,7 +74,7 @@ test.each([
     event.type === 'fault.injecting' ? { ...event, parameters: { heal } } : event,
   );
   const { spells } = faultsOf(runOf({ events }))[0]!;
-  expect(spells.flatMap(({ injectingMs, endsMs }) => [injectingMs, endsMs])).toEqual(times);
+  expect(spells.flatMap(({ startMs, endMs }) => [startMs, endMs])).toEqual(times);
 });
 
 test.each([

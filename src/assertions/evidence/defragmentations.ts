@@ -1,9 +1,8 @@
+import { lasting, type Span } from '../../facts/span.ts';
 import { observed, type RecordedRun } from '../../record/journal/recorded-run.ts';
 
-export interface Defragmentation {
+export interface Defragmentation extends Span {
   readonly member: string;
-  readonly startedMs: number;
-  readonly endedMs: number;
   /** Size of the database file; absent if it was not read. */
   readonly beforeBytes?: number | undefined;
   readonly afterBytes?: number | undefined;
@@ -12,9 +11,5 @@ export interface Defragmentation {
 export function defragmentations(run: RecordedRun): Defragmentation[] {
   return observed(run, 'defragmented')
     .filter(({ member, error }) => member !== '' && error === undefined)
-    .map(({ startedMs, durationMs, ...each }) => ({
-      ...each,
-      startedMs,
-      endedMs: startedMs + durationMs,
-    }));
+    .map(({ startedMs, durationMs, ...each }) => ({ ...each, ...lasting(startedMs, durationMs) }));
 }

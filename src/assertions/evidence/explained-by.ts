@@ -24,7 +24,7 @@ export const explanationIn = (message: string): string =>
  * Faults that freeze a leader, and how long after their revert the deletion of the keys is seen. After a stall of its
  * disk, the leader first has to write what is pending.
  */
-const seenWithinMs: Readonly<Record<string, number>> = { pause: 1000, 'disk-stall': 3000 };
+const seenWithinMs = { pause: 1000, stall: 3000 };
 
 /** It revokes 16 leases at a time, and the next ones once it has caught up. Its requests time out after 7 s. */
 const revokes = { nextWithinMs: 3000, allWithinMs: 7000 };
@@ -96,7 +96,9 @@ function hasJustOutlivedLeader(run: RecordedRun, atMs: number): boolean {
   return before.member !== elected.member && votersAt(run, elected.t).length === 1;
 }
 
-type Freeze = Pick<Fault, 'name' | 'leader' | 'endsMs' | 'revertedMs'>;
+interface Freeze extends Pick<Fault, 'leader' | 'endsMs' | 'revertedMs'> {
+  readonly by: keyof typeof seenWithinMs;
+}
 
 /** A member runs again for up to this long before that is recorded. */
 const recordedWithinMs = 1000;
@@ -106,10 +108,10 @@ const hearsWithinMs = 200;
 
 /** The times in which a fault, the scenario itself or a busy machine froze the leader. */
 function frozenLeaders(run: RecordedRun): Freeze[] {
-  const byFaults = faultsOf(run).filter(
-    ({ name, cut, leader, targets }) =>
-      name in seenWithinMs && (cut?.down ?? targets).includes(leader ?? ''),
-  );
+  const byFaults = faultsOf(run)
+    .filter(({ traits }) => traits.has('freezes') || traits.has('stalls-disk'))
+    .filter(({ cut, leader, targets }) => (cut?.down ?? targets).includes(leader ?? ''))
+    .map((fault) => ({ ...fault, by: fault.traits.has('freezes') ? 'pause' : 'stall' }) as const);
   const states = eventsOf(run, 'member.state');
   const bySteps = states.flatMap(({ t, member, state }): Freeze[] => {
     if (state !== 'paused') return [];
@@ -119,14 +121,14 @@ function frozenLeaders(run: RecordedRun): Freeze[] {
       (fault) => fault.leader === member && fault.injectingMs <= t && t <= fault.endsMs,
     );
     if (leader !== member || next?.state !== 'running' || isByFault) return [];
-    return [{ name: 'pause', leader, endsMs: next.t - recordedWithinMs, revertedMs: next.t }];
+    return [{ by: 'pause', leader, endsMs: next.t - recordedWithinMs, revertedMs: next.t }];
   });
   const byMachine = eventsOf(run, 'stall').flatMap(({ t, member, lastedMs }): Freeze[] => {
     const [before, after] = [t - lastedMs, t + recordedWithinMs].map(
       (atMs) => electionsOf(run).findLast((elected) => elected.t <= atMs)?.member,
     );
     if (member === undefined || before !== member || after === member) return [];
-    return [{ name: 'pause', leader: member, endsMs: t - recordedWithinMs, revertedMs: t }];
+    return [{ by: 'pause', leader: member, endsMs: t - recordedWithinMs, revertedMs: t }];
   });
   return [...byFaults, ...bySteps, ...byMachine];
 }
@@ -149,8 +151,8 @@ function renewalsOnWaking(run: RecordedRun, pauses: readonly Freeze[]): Map<numb
 }
 
 /** Until when a leader that was frozen went on revoking leases. */
-function revokedUntilMs({ name, endsMs, revertedMs }: Freeze, expiries: readonly number[]): number {
-  let untilMs = revertedMs + (seenWithinMs[name] ?? 0);
+function revokedUntilMs({ by, endsMs, revertedMs }: Freeze, expiries: readonly number[]): number {
+  let untilMs = revertedMs + seenWithinMs[by];
   for (const atMs of expiries)
     if (endsMs <= atMs && atMs <= untilMs) untilMs = Math.max(untilMs, atMs + revokes.nextWithinMs);
   return Math.min(untilMs, revertedMs + revokes.allWithinMs);

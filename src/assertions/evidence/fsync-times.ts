@@ -1,7 +1,8 @@
-import type { JournalEventOf } from '../../record/journal/events.ts';
-import { eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts';
+import type { Span } from '../../facts/span.ts';
 import { stalledMs } from '../../facts/stalled.ts';
 import { type Bucket, bucketsBetween, quantileRange } from '../../lib/histogram.ts';
+import type { JournalEventOf } from '../../record/journal/events.ts';
+import { eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts';
 
 type Sample = JournalEventOf<'metrics'>;
 
@@ -33,21 +34,18 @@ const soonMs = 100;
 export function fsyncTimes(
   run: RecordedRun,
   member: string,
-  {
-    fromMs,
-    toMs,
-    calm = false,
-  }: { readonly fromMs: number; readonly toMs: number; readonly calm?: boolean },
+  { startMs, endMs }: Span,
+  { calm = false } = {},
 ): FsyncTimes | undefined {
   const samples = eventsOf(run, 'metrics').filter((sample) => sample.member === member);
-  const first = samples.findIndex(({ t }) => t >= fromMs && t <= toMs);
+  const first = samples.findIndex(({ t }) => t >= startMs && t <= endMs);
   if (first < 0) return undefined;
   const buckets = merge(
     samples.slice(first + 1).flatMap((sample, index) => {
       const earlier = samples[first + index] ?? sample;
-      if (calm && stalledMs(run, earlier.t - soonMs, sample.t) > 0) return [];
+      if (calm && stalledMs(run, { startMs: earlier.t - soonMs, endMs: sample.t }) > 0) return [];
       return between(earlier, sample).filter(
-        ({ fromMs: least }) => least > sample.t - toMs || sample.t <= toMs,
+        ({ fromMs: least }) => least > sample.t - endMs || sample.t <= endMs,
       );
     }),
   );

@@ -1,11 +1,12 @@
 import { faultsOf } from '../../facts/faults.ts';
+import { lengthOf } from '../../facts/span.ts';
 import { brokenOffIn } from '../../facts/steps.ts';
 import { formatDuration } from '../../lib/duration.ts';
 import { listed } from '../../lib/listed.ts';
 import { acknowledgedWrite, isWrite } from '../../record/history/operation.ts';
 import type { RecordedRun } from '../../record/journal/recorded-run.ts';
 import type { Violation } from '../../record/verdict.ts';
-import { tooLate } from './stalls.ts';
+import { tooLate } from '../time/late.ts';
 
 /**
  * Which of the `silent` members, which run but have no final state, hang: the drill waited for them in vain after all
@@ -23,7 +24,7 @@ export function neverRecovered(run: RecordedRun, silent: readonly string[]): Vio
   }
   const hanging = silent.filter((member) => wrote.get(member) === false);
   if (hanging.length === 0) return [];
-  const tookMs = step.endMs - step.startMs;
+  const tookMs = lengthOf(step);
   const message = `${listed(hanging)} never recovered: no write acknowledged for ${formatDuration(tookMs)} after all faults`;
-  return [tooLate(message, { sinceMs: step.startMs, tookMs, limitMs: tookMs / 2 })];
+  return [tooLate(message, step, tookMs / 2)];
 }

@@ -1,10 +1,10 @@
+import { amount } from '../../lib/format.ts';
 import { listed } from '../../lib/listed.ts';
 import { epochTitle } from '../../record/history/epoch.ts';
 import type { RecordedRun } from '../../record/journal/recorded-run.ts';
 import { agreesWithinMs, type Objects } from '../../record/objects.ts';
 import type { Violation } from '../../record/verdict.ts';
-import { amount } from '../../lib/format.ts';
-import { tooLate } from './stalls.ts';
+import { tooLate } from '../time/late.ts';
 
 interface Shown {
   readonly member: string;
@@ -17,11 +17,7 @@ const mostNamed = 5;
 
 /** What was still wrong at `t`, unless the machine was stalled for half of the time that API servers have. */
 export const wrongAt = (t: number, message: string): Violation =>
-  tooLate(message, {
-    sinceMs: t - agreesWithinMs,
-    tookMs: agreesWithinMs,
-    limitMs: agreesWithinMs / 2,
-  });
+  tooLate(message, { startMs: t - agreesWithinMs, endMs: t }, agreesWithinMs / 2);
 
 /** The usual cause of stale objects, if the run has it, for the end of the first message. */
 function revisionsReused({ history }: RecordedRun): string {

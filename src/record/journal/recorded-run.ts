@@ -30,17 +30,22 @@ export function beforeVerdicts({ events }: RecordedRun): readonly JournalEvent[]
 /** Remembers what follows from the events alone. Checks ask for it per operation, and long runs have a million events. */
 export function memoized<Run extends Pick<RecordedRun, 'events'>, T>(
   compute: (run: Run) => T,
+  keyOf: (run: Run) => object = ({ events }) => events,
 ): (run: Run) => T {
-  const results = new WeakMap<Run['events'], { readonly count: number; readonly result: T }>();
+  const results = new WeakMap<object, { readonly count: number; readonly result: T }>();
   return (run) => {
-    const known = results.get(run.events);
+    const known = results.get(keyOf(run));
     // More come while a run is recorded.
     if (known?.count === run.events.length) return known.result;
     const result = compute(run);
-    results.set(run.events, { count: run.events.length, result });
+    results.set(keyOf(run), { count: run.events.length, result });
     return result;
   };
 }
+
+/** The same for what also depends on the epochs of the history. */
+export const perRun = <T>(compute: (run: RecordedRun) => T): ((run: RecordedRun) => T) =>
+  memoized(compute, (run) => run);
 
 const eventsByType = memoized(({ events }) => Map.groupBy(events, ({ type }) => type));
 

@@ -3,7 +3,7 @@ import type { Fault } from '../../facts/faults.ts';
 import { mayHaveUndoneMore } from '../../facts/objects.ts';
 import { recoveriesOf, recoveryParts, recoveryTimeMs, serviceAfter } from '../../facts/steps.ts';
 import { stopsBeside } from '../../facts/stops.ts';
-import { lengthOf } from '../../facts/write-gaps.ts';
+import { lengthOf } from '../../facts/span.ts';
 import { listed } from '../../lib/listed.ts';
 import { eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts';
 import type { Verdict } from '../../record/verdict.ts';

@@ -1,7 +1,7 @@
 import type { Measurement, Verdict } from '../../record/verdict.ts';
 import type { Activity } from './activity.ts';
 import type { Fault } from '../../facts/faults.ts';
-import type { TimeSpan } from '../../facts/write-gaps.ts';
+import type { Span } from '../../facts/span.ts';
 
 /** One of the few figures that matter, with its limit if it has one. */
 export interface KeyFigure extends Omit<Measurement, 'name'> {
@@ -66,7 +66,7 @@ export function keyFigures(
 }
 
 /** The recovery time of the cluster is the same, unless a longer pause came after the fault. */
-const isTold = ({ startMs, endMs }: TimeSpan, measured: readonly Measurement[]): boolean =>
+const isTold = ({ startMs, endMs }: Span, measured: readonly Measurement[]): boolean =>
   measured.some(({ name, value }) => name === 'rto.cluster' && value + 1 >= endMs - startMs);
 
 const seenByClients = (

@@ -1,4 +1,4 @@
-import { lengthOf } from '../../facts/write-gaps.ts';
+import { lengthOf } from '../../facts/span.ts';
 import { epochAt } from '../../record/history/epoch.ts';
 import type { JournalEvent } from '../../record/journal/events.ts';
 import { eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts';

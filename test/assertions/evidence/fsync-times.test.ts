@@ -18,7 +18,7 @@ test.each([
   ['more', 1000],
 ])('counts all syncs of a restarted member if it reports %s than before', (_, before) => {
   const run = runOf({ events: [sample(1000, 0, 1000, before), sample(5000, 900, 1100, 1101)] });
-  expect(fsyncTimes(run, 'm1', { fromMs: 0, toMs: 6000 })).toMatchObject({
+  expect(fsyncTimes(run, 'm1', { startMs: 0, endMs: 6000 })).toMatchObject({
     syncs: 1101,
     p99Ms: expect.closeTo(1 + (1101 * 0.99 - 900) / 200, 6) as number,
   });
@@ -26,5 +26,5 @@ test.each([
 
 test('counts only new syncs of a member that kept running', () => {
   const run = runOf({ events: [sample(1000, 100, 1000, 1000), sample(5000, 200, 1100, 1100)] });
-  expect(fsyncTimes(run, 'm1', { fromMs: 0, toMs: 6000 })).toMatchObject({ syncs: 100 });
+  expect(fsyncTimes(run, 'm1', { startMs: 0, endMs: 6000 })).toMatchObject({ syncs: 100 });
 });

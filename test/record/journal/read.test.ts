@@ -2,9 +2,9 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { upAt } from '../../../src/facts/cluster.ts';
 import { openHistoryWriter } from '../../../src/record/history/writer.ts';
 import { readJournal, readRun } from '../../../src/record/journal/read.ts';
-import { upAt } from '../../../src/facts/quorum-spans.ts';
 import { eventsOf } from '../../../src/record/journal/recorded-run.ts';
 import { partitionRun } from '../../fixtures/recorded-run.ts';
 

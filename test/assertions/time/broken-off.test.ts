@@ -1,21 +1,11 @@
 import { expect, test } from 'vitest';
 import { conclude } from '../../../src/assertions/assertion.ts';
-import { excuseAbandoned } from '../../../src/assertions/evidence/abandoned.ts';
-import { leaderlessSpans } from '../../../src/assertions/evidence/leaderless.ts';
-import { tooLate } from '../../../src/assertions/evidence/stalls.ts';
+import { excuse } from '../../../src/assertions/time/excuses.ts';
+import { tooLate } from '../../../src/assertions/time/late.ts';
 import { exitCode } from '../../../src/lib/errors.ts';
 import type { JournalEvent } from '../../../src/record/journal/events.ts';
 import type { Violation } from '../../../src/record/verdict.ts';
-import {
-  faultEvents,
-  leaderSeen,
-  load,
-  memberState,
-  onlyLinks,
-  runOf,
-  three,
-  view,
-} from '../../fixtures/run-builder.ts';
+import { faultEvents, load, memberState, onlyLinks, runOf } from '../../fixtures/run-builder.ts';
 
 const down = [memberState('m2', 'killed', 10_000), memberState('m3', 'killed', 10_000)];
 const split = faultEvents({ cut: onlyLinks([]), healingMs: 31_000 });
@@ -27,8 +17,7 @@ const brokenOff = (code: number): JournalEvent => ({
   data: { exitCode: code },
 });
 const abandoned = brokenOff(exitCode.inconclusive);
-const waitFrom = (sinceMs: number) =>
-  tooLate('late', { sinceMs, tookMs: 30_000 - sinceMs, limitMs: 4000 });
+const waitFrom = (sinceMs: number) => tooLate('late', { startMs: sinceMs, endMs: 30_000 }, 4000);
 
 test.each<[string, JournalEvent[], Violation, string]>([
   ['a majority that stays down', [...down, abandoned], waitFrom(10_000), 'inconclusive'],
@@ -46,17 +35,5 @@ test.each<[string, JournalEvent[], Violation, string]>([
 ])('after %s', (_, events, violation, status) => {
   const run = runOf({ events: [...load({ endMs: 30_000 }), ...events] });
   const verdict = conclude({ name: 'check', title: 'Check' }, { violations: [violation] });
-  expect(excuseAbandoned(run, verdict).status).toBe(status);
-});
-
-test.each([
-  [down, 0],
-  [[], 1],
-])('a time without a leader after the load counts only with a majority up', (stops, spans) => {
-  const led = [...three.map((name) => view(name, 'm1', 2, 100)), leaderSeen('m1', 2, 100)];
-  const lost = [...three.map((name) => view(name, null, 2, 11_000)), leaderSeen(null, 2, 11_000)];
-  const last: JournalEvent = { type: 'observation', t: 40_000, name: 'end', data: {} };
-  const events = [...led, ...load({ endMs: 12_000 }), ...stops, ...lost, last];
-  const { proven, unknown } = leaderlessSpans(runOf({ events }), [], 4000);
-  expect([...proven, ...unknown]).toHaveLength(spans);
+  expect(excuse(run, verdict).status).toBe(status);
 });

@@ -1,8 +1,6 @@
 import { expect, test } from 'vitest';
-import {
-  excuseForeignStops,
-  foreignStops,
-} from '../../../src/assertions/evidence/foreign-stops.ts';
+import { excuse } from '../../../src/assertions/time/excuses.ts';
+import { foreignStops } from '../../../src/facts/foreign-stops.ts';
 import type { JournalEvent } from '../../../src/record/journal/events.ts';
 import { outOfMemory } from '../../../src/record/journal/recorded-run.ts';
 import type { Verdict } from '../../../src/record/verdict.ts';
@@ -38,14 +36,14 @@ test.for<[string, (number | undefined)[], string]>([
   }));
   const verdict = { status: 'violated', summary: 'Late', violations } as Verdict;
   const { events, history } = runOf({ events: stop });
-  expect(excuseForeignStops({ events, history: { ...history, began } }, verdict)).toMatchObject({
+  expect(excuse({ events, history: { ...history, began } }, verdict)).toMatchObject({
     status,
     summary:
       status === 'violated'
         ? 'Late'
         : `Late, but somebody else ${/no log|137/.test(detail) ? 'may have ' : ''}stopped m1 at that time`,
   });
-  expect(excuseForeignStops({ events, history }, verdict)).toBe(verdict);
+  expect(excuse({ events, history }, verdict)).toBe(verdict);
 });
 
 test.for([
@@ -53,7 +51,7 @@ test.for([
   [15_000, 19_500],
 ])(
   'a member that answers again at %i ms, and exits at 20 s, stops from %i ms',
-  ([t = 0, fromMs]) => {
+  ([t = 0, startMs]) => {
     const view = { type: 'view', member: 'm1', leader: null, term: 2 } as const;
     const { events, history } = runOf({
       events: [
@@ -63,7 +61,7 @@ test.for([
         { type: 'member.state', t: 20_000, member: 'm1', state: 'exited', detail: 'exit code 0: ' },
       ],
     });
-    expect(foreignStops({ events, history: { ...history, began } })).toMatchObject([{ fromMs }]);
+    expect(foreignStops({ events, history: { ...history, began } })).toMatchObject([{ startMs }]);
   },
 );
 
@@ -74,7 +72,7 @@ test.for([
   [[], 26_000],
 ] as const)(
   'a start at 21 s, with answers that change at %j, excuses until %i ms',
-  ([at, toMs]) => {
+  ([at, endMs]) => {
     const view = { type: 'view', member: 'm1', leader: null, term: 2 } as const;
     const { events, history } = runOf({
       events: [
@@ -85,7 +83,7 @@ test.for([
         ...at.map((t, index) => ({ ...view, t, reachable: index % 2 === 0 })),
       ],
     });
-    expect(foreignStops({ events, history: { ...history, began } })).toMatchObject([{ toMs }]);
+    expect(foreignStops({ events, history: { ...history, began } })).toMatchObject([{ endMs }]);
   },
 );
 
@@ -94,7 +92,7 @@ test.for([
   [10_000, 9500],
 ])(
   'with an election timeout of %i ms, a shutdown until 40 s begins at %i ms',
-  ([electionMs, fromMs]) => {
+  ([electionMs, startMs]) => {
     const { events, history } = runOf({
       events: [
         { type: 'view', t: 10_000, member: 'm1', reachable: false, leader: null, term: 2 },
@@ -107,7 +105,7 @@ test.for([
         : each,
     );
     expect(foreignStops({ events: timed, history: { ...history, began } })).toMatchObject([
-      { fromMs },
+      { startMs },
     ]);
   },
 );
@@ -115,12 +113,15 @@ test.for([
 test.for([
   ['exit code 0: ', Infinity],
   ['exit code 137: ', 25_000],
-] as const)('a member that stays down after "%s" at 20 s excuses until %d ms', ([detail, toMs]) => {
-  const { events, history } = runOf({
-    events: [{ type: 'member.state', t: 20_000, member: 'm1', state: 'exited', detail }],
-  });
-  expect(foreignStops({ events, history: { ...history, began } })).toMatchObject([{ toMs }]);
-});
+] as const)(
+  'a member that stays down after "%s" at 20 s excuses until %d ms',
+  ([detail, endMs]) => {
+    const { events, history } = runOf({
+      events: [{ type: 'member.state', t: 20_000, member: 'm1', state: 'exited', detail }],
+    });
+    expect(foreignStops({ events, history: { ...history, began } })).toMatchObject([{ endMs }]);
+  },
+);
 
 test.for([
   ['disk-full', 0],

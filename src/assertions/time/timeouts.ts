@@ -1,9 +1,7 @@
+import { rejoinsWithinMs } from '../../facts/downtimes.ts';
 import { longestElectionMs } from '../../etcd/timeouts.ts';
-import { electionsOf } from '../../facts/elections.ts';
-import { faultsOf } from '../../facts/faults.ts';
-import type { Verdict, Violation } from '../../record/verdict.ts';
 import { eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts';
-import type { CutWindow } from './cut-windows.ts';
+import type { Violation } from '../../record/verdict.ts';
 
 /**
  * How long an election may take, in milliseconds: 2 election timeouts per round of campaigns, and 2
@@ -37,23 +35,6 @@ export function needless(run: RecordedRun, message: string, t: number): Violatio
 export const assumesTimeouts = (run: RecordedRun): boolean =>
   eventsOf(run, 'run.started')[0]?.spec['assumed'] !== undefined;
 
-/** Limits grow with the timeouts. If those are assumed, a check is inconclusive if it only waited too long around faults and elections. */
-export function excuseAssumed(run: RecordedRun, verdict: Verdict): Verdict {
-  if (verdict.status !== 'violated' || !assumesTimeouts(run)) return verdict;
-  const { violations, ...rest } = verdict;
-  const waited = ({ unlessStalled: span }: Violation): boolean =>
-    span !== undefined &&
-    (electionsOf(run).some(({ t }) => span.fromMs <= t && t <= span.toMs) ||
-      faultsOf(run).some(
-        ({ injectingMs, endsMs }) => injectingMs <= span.toMs && span.fromMs <= endsMs,
-      ));
-  return violations.every(waited)
-    ? { ...rest, status: 'inconclusive', summary: verdict.summary + butAssumed }
-    : verdict;
-}
-
-export const butAssumed = ', but drill only assumed the timeouts of etcd';
-
 /** Whether pre-vote is on: as the run's spec says, else by the default of the oldest version. */
 export function hasPreVote(run: RecordedRun): boolean {
   const [started] = eventsOf(run, 'run.started');
@@ -63,10 +44,6 @@ export function hasPreVote(run: RecordedRun): boolean {
     : !/(?:^|, )3\.[34]\./.test(started?.versions.etcd ?? '');
 }
 
-/** A cut until its revert, and how much longer links may stay dead: TCP's backoff doubles with every retry. */
-export function apartFromBackoff(cut: CutWindow): { cut: CutWindow; backoffMs: number } {
-  const { naturalRevert, injectedMs, revertedMs, backoffMs = 0 } = cut;
-  return naturalRevert
-    ? { cut, backoffMs: revertedMs - injectedMs }
-    : { cut: { ...cut, revertedMs: revertedMs - backoffMs }, backoffMs };
-}
+/** How long the effects of a lost leader may last. */
+export const settlesWithinMs = (run: RecordedRun): number =>
+  Math.max(rejoinsWithinMs, electionBound(run) ?? 0);

@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
-import { electionBound, excuseAssumed } from '../../../src/assertions/evidence/election-bound.ts';
 import { conclude } from '../../../src/assertions/assertion.ts';
-import { tooLate } from '../../../src/assertions/evidence/stalls.ts';
+import { excuse } from '../../../src/assertions/time/excuses.ts';
+import { tooLate } from '../../../src/assertions/time/late.ts';
+import { electionBound } from '../../../src/assertions/time/timeouts.ts';
 import type { JournalEvent } from '../../../src/record/journal/events.ts';
 import { elected, faultEvents, runOf } from '../../fixtures/run-builder.ts';
 
@@ -41,11 +42,11 @@ test.for([
 ] as const)(
   'with assumed timeouts (%s), an election at %i makes a delay %s',
   ([isAssumed, t, status]) => {
-    const late = tooLate('Late', { sinceMs: 10_000, tookMs: 11_000, limitMs: 10_000 });
+    const late = tooLate('Late', { startMs: 10_000, endMs: 21_000 }, 10_000);
     const verdict = conclude({ name: 'x', title: 'X' }, { violations: [late] });
     const run = runOf({ events: [elected('m2', 3, t)], spec: isAssumed ? { assumed: [] } : {} });
-    expect(excuseAssumed(run, verdict).status).toBe(status);
+    expect(excuse(run, verdict).status).toBe(status);
     const struck = runOf({ events: faultEvents(), spec: { assumed: [] } });
-    expect(excuseAssumed(struck, verdict).status).toBe('inconclusive');
+    expect(excuse(struck, verdict).status).toBe('inconclusive');
   },
 );

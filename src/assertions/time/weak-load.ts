@@ -1,15 +1,17 @@
+import { votersAt } from '../../facts/cluster.ts';
+import { type Clock, deadline } from '../../facts/deadline.ts';
 import { electionsOf, reportedElections } from '../../facts/elections.ts';
 import { faultsOf, mayAct } from '../../facts/faults.ts';
 import { idleMs, wasIdle } from '../../facts/idle.ts';
 import { isServed } from '../../facts/is-served.ts';
 import { quorum } from '../../facts/quorum.ts';
-import { lengthOf, type TimeSpan, type WriteGap } from '../../facts/write-gaps.ts';
+import { lengthOf, type Span } from '../../facts/span.ts';
+import type { WriteGap } from '../../facts/write-gaps.ts';
 import { formatDuration } from '../../lib/duration.ts';
 import { acknowledgedWrite, isWrite } from '../../record/history/operation.ts';
 import { eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts';
-import type { Violation } from '../../record/verdict.ts';
 import type { Findings } from '../assertion.ts';
-import { votersAt } from '../../facts/cluster.ts';
+import { type Overdue, waitOf } from './late.ts';
 
 /** Clients choose their requests at random, and some wait for a member that is down: fewer may be missing by chance. */
 const fewestMissed = 10;
@@ -18,19 +20,20 @@ const fewestMissed = 10;
  * Makes findings inconclusive if the load cannot show them. An outage may hide between two rare writes. A pause is no
  * outage if the load would have sent only a few writes in it, or if all its clients may have waited for a minority.
  */
-export function unlessRare(
+export function unlessLoadIsWeak(
   run: RecordedRun,
   gaps: readonly WriteGap[],
   limitMs: number,
   findings: Findings,
+  clock: Clock = () => 'yes',
 ): Findings {
-  const hiddenMs = Math.max(0, ...gaps.map((gap) => gap.hiddenMs));
+  const hiddenMs = gaps
+    .flatMap(({ unwatched }) => unwatched)
+    .reduce((most, span) => Math.max(most, deadline(run, span, limitMs, clock).mostMs), 0);
   const { violations = [] } = findings;
   // The final write is sent to every member.
   const askedAll = gaps.some(({ outage }) => outage !== undefined);
-  const pauses = violations.map((each) =>
-    typeof each === 'object' ? each.unlessStalled : undefined,
-  );
+  const pauses = violations.map((each) => (typeof each === 'object' ? waitOf(each) : undefined));
   const doubts = pauses.map((pause) => pause && whyUnproven(run, pause, askedAll));
   const hidden =
     hiddenMs > limitMs &&
@@ -53,22 +56,17 @@ export function unlessRare(
   };
 }
 
-const idleIn = (run: RecordedRun, pause: TimeSpan): string =>
+const idleIn = (run: RecordedRun, pause: Span): string =>
   `The load was idle for ${formatDuration(idleMs(run, pause))} of a pause of ${formatDuration(lengthOf(pause))}, so no client saw when writes were possible again`;
 
-function whyUnproven(
-  run: RecordedRun,
-  { fromMs, toMs, forMs }: NonNullable<Violation['unlessStalled']>,
-  askedAll: boolean,
-): string | undefined {
-  const pause = `a pause of ${formatDuration(toMs - fromMs)}`;
-  const span = { startMs: fromMs, endMs: toMs };
-  if (!askedAll && idleMs(run, span) >= forMs) return idleIn(run, span);
+function whyUnproven(run: RecordedRun, wait: Overdue, askedAll: boolean): string | undefined {
+  const pause = `a pause of ${formatDuration(lengthOf(wait))}`;
+  if (!askedAll && idleMs(run, wait) >= wait.overMs) return idleIn(run, wait);
   const { writesPerSecond } = eventsOf(run, 'load.started')[0] ?? {};
   if (writesPerSecond === undefined) return undefined;
-  if ((writesPerSecond * (toMs - fromMs)) / 1000 < fewestMissed)
+  if ((writesPerSecond * lengthOf(wait)) / 1000 < fewestMissed)
     return tooRare(` whether ${pause} was an outage`);
-  const more = askedAll ? undefined : moreClients(run, fromMs, 0, toMs);
+  const more = askedAll ? undefined : moreClients(run, wait.startMs, 0, wait.endMs);
   return more && `The load reaches too few members to tell whether ${pause} was an outage. ${more}`;
 }
 
@@ -77,42 +75,45 @@ const promptMs = 300;
 
 /**
  * A follower passes writes on to a leader that is gone or cut off, and their clients wait until their deadline. If all do,
- * none asks when there is a leader again. `forMs`: by how much the pause exceeds its limit.
+ * none asks when there is a leader again.
  */
-function whyUnasked(
-  run: RecordedRun,
-  { fromMs, toMs, forMs }: NonNullable<Violation['unlessStalled']>,
-): string | undefined {
-  const isInPause = ({ t }: { readonly t: number }) => fromMs < t && t <= toMs;
+function whyUnasked(run: RecordedRun, wait: Overdue): string | undefined {
+  const { startMs, endMs, overMs } = wait;
+  const dueMs = endMs - Math.max(promptMs, overMs);
+  const isInPause = ({ t }: { readonly t: number }) => startMs < t && t <= endMs;
   // With `--log-level=warn`, only reports show the new leader.
   const elected =
     electionsOf(run).findLast(isInPause) ?? reportedElections(run).findLast(isInPause);
-  const askedMs = toMs - promptMs;
-  const dueMs = Math.min(askedMs, toMs - forMs);
   const back = elected
     ? { t: elected.t, text: `${elected.member} led` }
-    : lastRevert(run, fromMs, dueMs);
+    : lastRevert(run, startMs, dueMs);
   if (back === undefined || back.t >= dueMs) return undefined;
-  const [asked, serving] = [new Set<string>(), new Set<string>()];
-  /** The end of the last write that was sent before the cluster was back. */
-  let waitedMs = 0;
-  for (const operation of run.history.operations()) {
-    const { member, request, invokedMs, returnedMs, outcome } = operation;
-    if (isWrite(request) && invokedMs <= back.t) waitedMs = Math.max(waitedMs, returnedMs);
-    if (returnedMs < back.t || invokedMs > toMs + promptMs || !isWrite(request)) continue;
-    const isAcknowledged = acknowledgedWrite(operation);
-    if (isAcknowledged) serving.add(member);
-    const isInVain = !isServed(outcome) && invokedMs > back.t;
-    if (invokedMs < askedMs && (isAcknowledged || isInVain)) asked.add(member);
-  }
-  if (serving.size === 0 || [...serving].some((member) => asked.has(member))) return undefined;
+  const { wasAsked, waitedMs } = writesSince(run, { startMs: back.t, endMs });
+  if (wasAsked) return undefined;
   const isHeld =
     waitedMs < back.t &&
-    run.history.epochStarts?.some(({ startedMs: t }) => waitedMs <= t && t <= toMs);
+    run.history.epochStarts?.some(({ startedMs: t }) => waitedMs <= t && t <= endMs);
   const why = isHeld
     ? 'drill still held its clients back, because the cluster was replaced'
     : 'clients still waited for earlier writes. Lower `load.deadlineMs`, or raise `load.clients`';
-  return `Writes paused for ${formatDuration(toMs - fromMs)}, but ${back.text} after ${formatDuration(back.t - fromMs)}, while ${why}`;
+  return `Writes paused for ${formatDuration(lengthOf(wait))}, but ${back.text} after ${formatDuration(back.t - startMs)}, while ${why}`;
+}
+
+/** Whether a member that served at the end of a span had been asked before, and when the last write from before it ended. */
+function writesSince(run: RecordedRun, { startMs, endMs }: Span) {
+  const [asked, serving] = [new Set<string>(), new Set<string>()];
+  let waitedMs = 0;
+  for (const operation of run.history.operations()) {
+    const { member, request, invokedMs, returnedMs, outcome } = operation;
+    if (!isWrite(request)) continue;
+    if (invokedMs <= startMs) waitedMs = Math.max(waitedMs, returnedMs);
+    if (returnedMs < startMs || invokedMs > endMs + promptMs) continue;
+    const isAcknowledged = acknowledgedWrite(operation);
+    if (isAcknowledged) serving.add(member);
+    const isInVain = !isServed(outcome) && invokedMs > startMs;
+    if (invokedMs < endMs - promptMs && (isAcknowledged || isInVain)) asked.add(member);
+  }
+  return { wasAsked: serving.size === 0 || [...serving].some((each) => asked.has(each)), waitedMs };
 }
 
 /** A cut stops writes within this time, if it does. */
@@ -123,9 +124,9 @@ function lastRevert(run: RecordedRun, fromMs: number, untilMs: number) {
   return faultsOf(run)
     .filter(({ cut, flaps }) => (cut ?? flaps)?.links.length)
     .flatMap(({ title, flaps, spells, injectedMs, revertedMs }) =>
-      (flaps ? spells : [{ injectingMs: injectedMs, endsMs: revertedMs }])
-        .filter(({ injectingMs }) => fromMs < injectingMs + stopsWithinMs)
-        .map(({ endsMs }) => ({ t: endsMs, text: `"${title}" was reverted` })),
+      (flaps ? spells : [{ startMs: injectedMs, endMs: revertedMs }])
+        .filter(({ startMs }) => fromMs < startMs + stopsWithinMs)
+        .map(({ endMs }) => ({ t: endMs, text: `"${title}" was reverted` })),
     )
     .filter(({ t }) => fromMs < t && t < untilMs)
     .toSorted((one, other) => other.t - one.t)[0];

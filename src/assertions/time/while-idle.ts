@@ -1,8 +1,8 @@
 import { faultsOf } from '../../facts/faults.ts';
+import { contains, type Span } from '../../facts/span.ts';
 import { stopsOf } from '../../facts/stops.ts';
-import type { TimeSpan } from '../../facts/write-gaps.ts';
+import { wasLed } from '../../facts/writes.ts';
 import { eventsOf, observed, type RecordedRun } from '../../record/journal/recorded-run.ts';
-import { wasLed } from './without-quorum.ts';
 
 export const whileIdle = (event: string): string =>
   `${event} while the load was idle or just before, so no client saw whether writes paused`;
@@ -17,11 +17,11 @@ export function wasUnseen(run: RecordedRun, t: number): boolean {
   const idle = observed(run, 'idle').find(
     (each) => each.beganMs - measuredFromMs <= t && t < each.t,
   );
-  return idle !== undefined && !wasLed(run, t + takesEffectMs, idle.beganMs);
+  return idle !== undefined && !wasLed(run, { startMs: t + takesEffectMs, endMs: idle.beganMs });
 }
 
 /** The stops and removals of members in a span whose effect no client saw. */
-export const unseenStops = (run: RecordedRun, span: TimeSpan): string[] =>
+export const unseenStops = (run: RecordedRun, span: Span): string[] =>
   [
     ...stopsOf(run).filter((stop) => !isInjection(run, stop)),
     ...eventsOf(run, 'membership').flatMap(({ t, member, standing }) =>
@@ -34,7 +34,7 @@ export const unseenStops = (run: RecordedRun, span: TimeSpan): string[] =>
         (each) => each.name === 'ended' && each.member === member && each.t >= t,
       );
       const isLate = ended !== undefined && ended.t - t < measuredFromMs && wasUnseen(run, ended.t);
-      return isIn(span, t) && (isLate || wasUnseen(run, t));
+      return contains(span, t) && (isLate || wasUnseen(run, t));
     })
     .map(({ member, state }) => whileIdle(`${member} was ${state}`));
 
@@ -45,9 +45,7 @@ const isInjection = (run: RecordedRun, { t, member }: { t: number; member: strin
       targets.includes(member) && injectingMs <= t && t <= Math.min(injectedMs, endsMs),
   );
 
-export const unseenFaults = (run: RecordedRun, span: TimeSpan): string[] =>
+export const unseenFaults = (run: RecordedRun, span: Span): string[] =>
   faultsOf(run)
-    .filter(({ injectedMs }) => isIn(span, injectedMs) && wasUnseen(run, injectedMs))
+    .filter(({ injectedMs }) => contains(span, injectedMs) && wasUnseen(run, injectedMs))
     .map(({ title }) => whileIdle(`"${title}" was injected`));
-
-const isIn = ({ startMs, endMs }: TimeSpan, t: number): boolean => startMs <= t && t < endMs;

@@ -1,15 +1,15 @@
 import { describe, expect, test } from 'vitest';
 import { elects } from '../../../src/assertions/elects.ts';
-import { excuseStalls } from '../../../src/assertions/evidence/stalls.ts';
+import { excuse } from '../../../src/assertions/time/excuses.ts';
 import { stalledMs } from '../../../src/facts/stalled.ts';
 import type { JournalEvent } from '../../../src/record/journal/events.ts';
 import {
   elected,
   faultEvents,
   flappingEvents,
-  membersDown,
   isolate,
   leaderSeen,
+  membersDown,
   runOf,
   three,
   view,
@@ -33,7 +33,7 @@ describe('an election that took 0.8 s too long', () => {
   ];
   const judged = (...more: JournalEvent[]) => {
     const run = runOf({ events: [...late, ...more] });
-    return excuseStalls(run, elects().judge(run));
+    return excuse(run, elects().judge(run));
   };
 
   test('is inconclusive if the machine was stalled for that long meanwhile', () => {
@@ -79,7 +79,7 @@ test('an election without need is inconclusive only after a stall of an election
   ];
   const judged = (...more: JournalEvent[]) => {
     const run = runOf({ events: [...events, ...more] });
-    return excuseStalls(run, elects().judge(run)).status;
+    return excuse(run, elects().judge(run)).status;
   };
   expect(judged(stall(13_500, 1200))).toBe('inconclusive');
   expect(judged(stall(13_500, 500))).toBe('violated');
@@ -88,18 +88,20 @@ test('an election without need is inconclusive only after a stall of an election
 
 test('stalls that overlap count once, and those under a fault that loads the host not at all', () => {
   const stalls = [stall(12_000, 1000), stall(12_500, 1000), stall(25_000, 2000)];
-  expect(stalledMs(runOf({ events: stalls }), 0, 24_000)).toBe(2500);
+  expect(stalledMs(runOf({ events: stalls }), { startMs: 0, endMs: 24_000 })).toBe(2500);
   const [injecting, ...life] = faultEvents();
   if (injecting === undefined) throw new Error('a fault has events');
   const burn = [{ ...injecting, loadsHost: true } as JournalEvent, ...life];
-  expect(stalledMs(runOf({ events: [...burn, ...stalls] }), 0, 24_000)).toBe(1000);
+  expect(stalledMs(runOf({ events: [...burn, ...stalls] }), { startMs: 0, endMs: 24_000 })).toBe(
+    1000,
+  );
 });
 
 test('a member that waits for a processor because of its quota does not stall the machine', () => {
   const quota = faultEvents({ name: 'cpu-quota' }); // of m1
   const after = (member: string) => {
     const waited = { ...stall(12_000, 1000), member } as JournalEvent;
-    return stalledMs(runOf({ events: [...quota, waited] }), 0, 24_000);
+    return stalledMs(runOf({ events: [...quota, waited] }), { startMs: 0, endMs: 24_000 });
   };
   expect(after('m1')).toBe(0);
   expect(after('m2')).toBe(1000);
@@ -110,5 +112,7 @@ test('a stall counts while a repeated fault that loads the host is off', () => {
     event.type === 'fault.injecting' ? { ...event, loadsHost: true as const } : event,
   );
   const stalls = [stall(11_000, 500), stall(15_000, 1000), stall(25_000, 2000)];
-  expect(stalledMs(runOf({ events: [...burn, ...stalls] }), 0, 30_000)).toBe(1000);
+  expect(stalledMs(runOf({ events: [...burn, ...stalls] }), { startMs: 0, endMs: 30_000 })).toBe(
+    1000,
+  );
 });
