@@ -9,9 +9,13 @@ import { type Outcome, type Request, singleRequests } from '../record/history/op
  * - `lost`: the connection or the answer was lost after sending;
  * - `deadline`: no answer came in time.
  */
-export type CallFailure =
+export type CallFailure = (
   | { readonly kind: 'never-sent' | 'refused' | 'lost' | 'deadline'; readonly message: string }
-  | { readonly kind: 'status'; readonly code: number; readonly message: string };
+  | { readonly kind: 'status'; readonly code: number; readonly message: string }
+) & {
+  /** drill ended the call, because an answer was larger than the caller allows. */
+  readonly isTooLarge?: true;
+};
 
 type FailedStatus = Exclude<Outcome['status'], 'ok'>;
 

@@ -1,5 +1,5 @@
+import { messageOf } from '../lib/errors.ts';
 import type { CallFailure } from './classify.ts';
-import { tooLarge } from './stream.ts';
 
 /**
  * A failed call. `code` is the gRPC status (-1 if there is none), `details` the message from etcd or the
@@ -9,6 +9,7 @@ export class EtcdError extends Error {
   readonly code: number;
   readonly details: string;
   readonly kind: CallFailure['kind'];
+  readonly isTooLarge: boolean;
   constructor(method: string, member: string, failure: CallFailure) {
     const code = failure.kind === 'status' ? failure.code : -1;
     const status = code < 0 ? '' : ` (gRPC code ${code})`;
@@ -17,13 +18,21 @@ export class EtcdError extends Error {
     this.code = code;
     this.details = failure.message;
     this.kind = failure.kind;
+    this.isTooLarge = failure.isTooLarge === true;
   }
 }
 
 /** Whether an answer was larger than the caller allows. */
 export const isTooLarge = (error: unknown): boolean =>
-  error instanceof EtcdError && error.details.startsWith(tooLarge);
+  error instanceof EtcdError && error.isTooLarge;
 
 /** Whether a message of etcd refuses the user, or asks for one. */
 export const needsLogin = (said: string): boolean =>
   /user name is empty|permission denied/.test(said);
+
+/** etcd gives this refusal and the next one the same code, so only its text tells them apart. */
+export const isCompacted = (error: unknown): boolean =>
+  messageOf(error).includes('has been compacted');
+
+export const isFutureRevision = (error: unknown): boolean =>
+  messageOf(error).includes('future revision');

@@ -24,9 +24,6 @@ export interface RpcHandlers {
   readonly mostBytes?: number | undefined;
 }
 
-/** Begins the reason of a call that a message above `mostBytes` has ended. */
-export const tooLarge = 'the answer is too large';
-
 /** Opens a gRPC call without a deadline. `metadata` contains names and values in turn. */
 export function openStream(
   session: Session,
@@ -49,7 +46,7 @@ export function openStream(
     },
     (bytes) => {
       if (bytes <= mostBytes) return true;
-      end({ kind: 'lost', message: `${tooLarge}: ${bytes} bytes` });
+      end({ kind: 'lost', message: `the answer is too large: ${bytes} bytes`, isTooLarge: true });
       stream.close(constants.NGHTTP2_CANCEL);
       return false;
     },

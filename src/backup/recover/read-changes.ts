@@ -4,7 +4,6 @@ import { isProxy } from '../../etcd/is-proxy.ts';
 import { countKeys, endOf } from '../../etcd/read-keys.ts';
 import { supports } from '../../etcd/releases/features.ts';
 import { hasFlaw } from '../../etcd/releases/releases.ts';
-import { tooLarge } from '../../etcd/stream.ts';
 import { watchEvents } from '../../etcd/watch-events.ts';
 import { eventOf } from '../../etcd/watch.ts';
 import { DrillError, messageOf } from '../../lib/errors.ts';
@@ -150,7 +149,7 @@ function watchUntil(
         else if (isEnd) resolve({ log, lacksPrevious });
       },
       onEnd: (failure) =>
-        failure?.message.startsWith(tooLarge)
+        failure?.isTooLarge
           ? resolve({ tooLarge: true })
           : reject(
               new DrillError(`${member} ended the watch: ${failure?.message ?? 'no reason given'}`),

@@ -56,6 +56,7 @@ export async function awaitHealth(
   withinMs = healthWithinMs,
 ): Promise<void> {
   let unhealthy = '';
+  let hasAlarm = false;
   const wait = {
     subject: 'all members to become healthy',
     withinMs,
@@ -70,11 +71,11 @@ export async function awaitHealth(
       const first = answers.find(({ healthy }) => !healthy);
       if (first === undefined) return true;
       unhealthy = `${first.name} is not healthy: ${first.reason ?? 'no reason given'}`;
+      hasAlarm = first.reason === 'NOSPACE' || first.reason === 'CORRUPT';
       return undefined;
     });
   } catch (error) {
     signal.throwIfAborted();
-    const hasAlarm = /: (?:NOSPACE|CORRUPT)$/.test(unhealthy);
     throw new DrillError(
       unhealthy || messageOf(error),
       hasAlarm ? exitCode.violated : exitCode.inconclusive,

@@ -22,6 +22,7 @@ import {
 } from './inspect-restored.ts';
 import { type NextMinor, tryNextMinor } from './next-minor.ts';
 import { restoreCluster } from './restore-cluster.ts';
+import { isCompacted, isFutureRevision } from '../../etcd/error.ts';
 
 export interface RehearsalPlan extends InspectOptions {
   readonly snapshot: SnapshotSummary;
@@ -171,11 +172,13 @@ export async function askLive(
   for (const target of endpoints) {
     await using client = openClient(target);
     let clusterId = backupClusterId;
+    let hadOtherKeys = false;
     const answer = await found(async () => {
       const current = await countKeys(client);
       ({ clusterId } = current);
       const { keys } = await countKeys(client, backup.revision);
-      if (await hadOtherWrites(backup, client))
+      hadOtherKeys = await hadOtherWrites(backup, client);
+      if (hadOtherKeys)
         throw new DrillError(
           `${target.address} had other keys at revision ${backup.revision}: it is another cluster, was rebuilt or restored since, or has lost writes`,
         );
@@ -190,7 +193,7 @@ export async function askLive(
       ? `${target.address} is in cluster ${clusterId}, but the backup is from cluster ${backupClusterId}`
       : explained(answer.reason, backup.revision);
     reasons.push(reason);
-    if (!isOther && /had other keys|future revision/.test(reason)) objections.push(reason);
+    if (!isOther && (hadOtherKeys || isFutureRevision(answer.reason))) objections.push(reason);
   }
   const [value] = counts;
   if (objections.length > 0) return { kind: 'unknown', reason: objections.join('; ') };
@@ -204,9 +207,9 @@ export async function askLive(
 }
 
 function explained(reason: string, revision: number): string {
-  if (reason.includes('compacted'))
+  if (isCompacted(reason))
     return `The live cluster has compacted revision ${revision}, so its keys cannot be counted (${reason})`;
-  if (reason.includes('future revision'))
+  if (isFutureRevision(reason))
     return `The live cluster has not reached revision ${revision}: it is another cluster, or was restored since (${reason})`;
   return reason;
 }

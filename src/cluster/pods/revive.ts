@@ -185,10 +185,11 @@ async function revive<T>(
     const [asked] = serving;
     // etcd of a member that was being added or removed exits.
     const listed = asked && (await asked.admin.memberList()).map(({ name }) => name);
-    const reasons = silence.filter(
-      (why, index) => why !== undefined && listed?.includes(members[index]?.name ?? '') !== false,
+    const silent = members.filter(
+      ({ name }, index) => silence[index] !== undefined && listed?.includes(name) !== false,
     );
-    const reason = reasons.find((why) => why?.includes(' exited: ')) ?? reasons[0];
+    const blamed = silent.find((member) => exited.has(member)) ?? silent[0];
+    const reason = blamed && silence[members.indexOf(blamed)];
     if (reason !== undefined) {
       log.warn({ clone, said: await session.must('tail -n 200 /tmp/m*.log') }, reason);
       const found = members.map(({ name }, index) => {
