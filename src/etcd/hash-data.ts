@@ -1,6 +1,6 @@
-import { messageOf } from '../lib/errors.ts';
 import type { HashKv } from './admin-answers.ts';
 import type { EtcdAdmin } from './admin.ts';
+import { isCompacted } from './error.ts';
 
 export type HashingAdmin = Pick<EtcdAdmin, 'hashKv' | 'countKeys'>;
 
@@ -39,5 +39,3 @@ async function isRepeated(admin: HashingAdmin, hashed: HashKv): Promise<boolean>
     },
   );
 }
-
-const isCompacted = (error: unknown): boolean => messageOf(error).includes('has been compacted');

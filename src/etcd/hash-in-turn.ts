@@ -1,5 +1,6 @@
 import { messageOf } from '../lib/errors.ts';
 import type { openAdmin } from './admin.ts';
+import { isFutureRevision } from './error.ts';
 import { hashData } from './hash-data.ts';
 
 /** The data of one member. All are absent if it does not answer. */
@@ -39,8 +40,7 @@ export async function hashInTurn(
     for (const [index, { admin }] of members.entries())
       hashes.push(revisions[index] === Infinity ? {} : await hashAt(admin, revision));
     const asked = hashes.filter(
-      ({ notHashed = '' }, index) =>
-        revisions[index] !== Infinity && !notHashed.includes('future revision'),
+      ({ notHashed = '' }, index) => revisions[index] !== Infinity && !isFutureRevision(notHashed),
     );
     const compacted = new Set(asked.map(({ compactRevision }) => compactRevision));
     if (compacted.size > 1 && round < mostRounds) continue;

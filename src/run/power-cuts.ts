@@ -14,6 +14,8 @@ import { seededRandom } from '../lib/random.ts';
 import type { KeyValue } from '../record/history/operation.ts';
 import { readKeyspace, readOnceLed } from './read-keyspace.ts';
 import type { Stage } from './stage.ts';
+import { isCompacted } from '../etcd/error.ts';
+import { compareHashes } from '../etcd/compare-hashes.ts';
 
 /** What all disks contained at one moment, while the cluster went on. */
 interface PowerCut {
@@ -220,25 +222,23 @@ async function compare(
   const hashes = await Promise.all(members.map(({ admin }) => admin.hashKv(reached))).catch(
     (error: unknown) => {
       // etcd 3.4 reads the revision of its last compaction, but does not hash it.
-      if (messageOf(error).includes('has been compacted')) return [];
+      if (isCompacted(error)) return [];
       throw error;
     },
   );
-  // Versions differ in which old revisions they keep, and so do members after different compactions.
-  const isComparable =
-    new Set(statuses.map(({ version }) => version)).size === 1 &&
-    new Set(hashes.map(({ compactRevision }) => compactRevision)).size === 1;
-  const isEqual = new Set(hashes.map(({ hash }) => hash)).size === 1;
+  const compared = hashes.map((hashed, index) => ({
+    ...hashed,
+    version: statuses[index]?.version,
+  }));
   return {
     reached,
     keys: expected.length,
     lost: [...lost],
     returned: [...returned],
     members: differing.length < members.length ? differing : [],
-    ...(isComparable &&
-      !isEqual && {
-        hashes: members.map(({ name }, index) => `${name} ${hashes[index]?.hash}`).join(', '),
-      }),
+    ...(compareHashes(compared) === 'different' && {
+      hashes: members.map(({ name }, index) => `${name} ${hashes[index]?.hash}`).join(', '),
+    }),
   };
 }
 

@@ -5,6 +5,7 @@ import { DrillError, exitCode } from '../lib/errors.ts';
 import type { Stage } from '../run/stage.ts';
 import { eventually } from '../lib/wait.ts';
 import { restoreFiles } from '../backup/restore/restore-members.ts';
+import { compareHashes } from '../etcd/compare-hashes.ts';
 
 /** What happened to a member that was restored alone. */
 export interface RestoredAlone {
@@ -81,6 +82,6 @@ async function divergence(member: Member, other: Member): Promise<string | undef
     member.admin.hashKv(revision, answerWithinMs),
     other.admin.hashKv(revision, answerWithinMs),
   ]);
-  if (its.hash === theirs.hash || its.compactRevision !== theirs.compactRevision) return undefined;
+  if (compareHashes([its, theirs]) !== 'different') return undefined;
   return `at revision ${revision} its hash is ${its.hash}, but ${theirs.hash} on ${other.name}`;
 }

@@ -1,9 +1,10 @@
 import { setTimeout } from 'node:timers/promises';
 import { DrillError, exitCode } from '../../lib/errors.ts';
-import { EtcdError } from '../../etcd/error.ts';
+import { EtcdError, isFutureRevision } from '../../etcd/error.ts';
 import { openAdmin } from '../../etcd/admin.ts';
 import type { HashKv } from '../../etcd/admin-answers.ts';
 import type { EtcdClient } from '../../etcd/client.ts';
+import { compareHashes } from '../../etcd/compare-hashes.ts';
 import { hashData } from '../../etcd/hash-data.ts';
 import { differByLeftovers, emptied } from '../../etcd/hash-in-turn.ts';
 import { notComparable } from './not-comparable.ts';
@@ -62,8 +63,7 @@ async function comparable(
   for (;;) {
     const first = await hashOf(client, revision);
     const rest = await Promise.all(others.map((each) => hashOf(each, revision)));
-    if (rest.every(({ compactRevision }) => compactRevision === first.compactRevision))
-      return [first, ...rest];
+    if (compareHashes([first, ...rest]) !== 'unknown') return [first, ...rest];
     // From the first answers on: hashing a large database takes longer than that.
     untilMs ??= performance.now() + compactedAlikeWithinMs;
     if (performance.now() > untilMs) throw compactedApart([first, ...rest]);
@@ -84,7 +84,7 @@ async function hashOf(client: EtcdClient, revision: number): Promise<Hashed> {
     const hashed = await hashData(openAdmin(client), revision, hashedWithinMs);
     return { member: client.target.member, ...hashed };
   } catch (error) {
-    if (error instanceof EtcdError && error.details.includes('future revision'))
+    if (error instanceof EtcdError && isFutureRevision(error))
       throw new DrillError(
         `${client.target.member} lacks revision ${revision}, which another member has: they were not restored from the same backup with the same \`--bump-revision\`. Stop them all and restore them by one plan.`,
         exitCode.violated,

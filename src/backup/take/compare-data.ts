@@ -1,7 +1,8 @@
-import { EtcdError } from '../../etcd/error.ts';
+import { EtcdError, isCompacted, isFutureRevision } from '../../etcd/error.ts';
 import { openAdmin } from '../../etcd/admin.ts';
 import { type EtcdClient, openClient } from '../../etcd/client.ts';
 import { inAnotherCluster } from '../../etcd/by-cluster.ts';
+import { compareHashes } from '../../etcd/compare-hashes.ts';
 import { findLacking, mostUsers, unhashedReader, userEntry } from '../../etcd/compare-unhashed.ts';
 import { askForAccess } from '../../etcd/diagnosis/read-access.ts';
 import type { Silence } from '../../etcd/explain-silence.ts';
@@ -182,7 +183,7 @@ function worse(ofCompaction: Result, next: Result): Result {
 /** For the revision of a compaction, etcd repeats the hash of that time. That of the next one lacks the values that it replaced. */
 async function revisionsToHash(source: EtcdClient, revision: number): Promise<number[]> {
   const before = await countKeys(source, revision - 1);
-  if (!`${before}`.includes('compacted') || typeof (await countKeys(source, revision)) === 'string')
+  if (!isCompacted(before) || typeof (await countKeys(source, revision)) === 'string')
     return [revision];
   // Without an answer, the hash fails too, and says so.
   const status = await openAdmin(source)
@@ -205,10 +206,10 @@ async function byHash(
     const { hash, compactRevision, notHashed } = hashes[alike.indexOf(member)] ?? {};
     const reason = ownHash?.notHashed ?? notHashed;
     if (hash === undefined || ownHash?.hash === undefined)
-      return { reason: isBehind(reason) ? behindAt(revision) : (reason ?? 'no answer') };
-    return compactRevision === ownHash.compactRevision
-      ? { data: hash === ownHash.hash ? 'same' : hash }
-      : { reason: 'it has compacted another revision' };
+      return { reason: isFutureRevision(reason) ? behindAt(revision) : (reason ?? 'no answer') };
+    const data = compareHashes([ownHash, { hash, compactRevision }]);
+    if (data === 'unknown') return { reason: 'it has compacted another revision' };
+    return { data: data === 'same' ? data : hash };
   });
 }
 
@@ -252,7 +253,6 @@ function whyMissing(silence: Silence | undefined): string {
   return said.startsWith(inAnotherCluster('')) ? said : 'no answer';
 }
 
-const isBehind = (reason = ''): boolean => reason.includes('future revision');
 const behindAt = (revision: number): string =>
   `it has not reached revision ${revision}: it lags, or its data differs`;
 

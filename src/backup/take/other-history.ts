@@ -1,9 +1,9 @@
 import type { MessageInitShape } from '@bufbuild/protobuf';
 import { type EtcdClient, type EtcdTarget, openClient } from '../../etcd/client.ts';
-import { EtcdError } from '../../etcd/error.ts';
+import { EtcdError, isCompacted, isFutureRevision } from '../../etcd/error.ts';
 import { KV, type RangeRequestSchema } from '../../etcd/proto/etcd_pb.js';
 import { rpc } from '../../etcd/rpc.ts';
-import { DrillError, messageOf } from '../../lib/errors.ts';
+import { DrillError } from '../../lib/errors.ts';
 import { recordOf, storedOf } from '../compare/key-record.ts';
 import type { StoredKeyValue } from '../snapshot/key-value.ts';
 import { liveKeys, revisions } from '../snapshot/revisions.ts';
@@ -41,8 +41,7 @@ export async function hasOtherHistory(
           undefined,
           error,
         );
-      if (error.message.includes('future revision'))
-        isOther ||= await endsBefore(manifest.revision, client);
+      if (isFutureRevision(error)) isOther ||= await endsBefore(manifest.revision, client);
     }
   }
   return isOther;
@@ -81,7 +80,7 @@ const wasPutAt = (file: SnapshotFile, key: Buffer, at: number): boolean =>
   )?.revision === at;
 
 function ifCompacted(error: unknown): undefined {
-  if (!messageOf(error).includes('has been compacted')) throw error;
+  if (!isCompacted(error)) throw error;
 }
 
 /** The read is linearizable, so a member that only lags catches up first. */
