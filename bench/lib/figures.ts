@@ -1,3 +1,5 @@
+import { upperMedian } from '../../src/lib/upper-median.ts';
+
 /** Milliseconds that `work` takes. */
 export async function timed(work: () => Promise<void>): Promise<number> {
   const startedMs = performance.now();
@@ -7,5 +9,4 @@ export async function timed(work: () => Promise<void>): Promise<number> {
 
 export const seconds = (durationMs: number): string => (durationMs / 1000).toFixed(1);
 
-export const median = (values: readonly number[]): number =>
-  values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)] ?? Number.NaN;
+export const median = (values: readonly number[]): number => upperMedian(values) ?? Number.NaN;

@@ -3,7 +3,8 @@ import { type EtcdTarget, openClient } from '../../etcd/client.ts';
 import { answersWithinMs } from '../../etcd/locate-member.ts';
 import { KV } from '../../etcd/proto/etcd_pb.js';
 import { rpc } from '../../etcd/rpc.ts';
-import { medianOf, readRevisions } from '../take/acknowledged.ts';
+import { readRevisions } from '../take/acknowledged.ts';
+import { upperMedian } from '../../lib/upper-median.ts';
 
 /**
  * The first of these members of one cluster that answers a linearizable read of `key` with a revision that half of them
@@ -15,7 +16,7 @@ export async function currentVoter(
 ): Promise<EtcdTarget | undefined> {
   const before = await readRevisions(members, key);
   const answering = members.filter((_, index) => before[index] !== undefined);
-  const least = medianOf(before) ?? 0;
+  const least = upperMedian(before) ?? 0;
   // Somebody may have written between the first reads.
   const after = await readRevisions(answering, key);
   return answering.find((_, index) => (after[index] ?? -1) >= least)?.target;

@@ -84,7 +84,7 @@ async function tellsProgress(client: EtcdClient): Promise<boolean> {
   }
 }
 
-interface Span {
+interface WatchedRange {
   readonly prefix: string;
   readonly from: number;
   readonly to: number;
@@ -102,7 +102,7 @@ type WatchResult =
 
 function watchUntil(
   client: EtcdClient,
-  { prefix, from, to, isTold, fragment }: Span,
+  { prefix, from, to, isTold, fragment }: WatchedRange,
 ): Promise<WatchResult> {
   const { member } = client.target;
   const log = changeLog();

@@ -140,12 +140,6 @@ export const readRevisions = (
     }),
   );
 
-/** The revision that half of the members that answered have. */
-export function medianOf(revisions: readonly (number | undefined)[]): number | undefined {
-  const sorted = revisions.filter((each) => each !== undefined).toSorted((a, b) => a - b);
-  return sorted[Math.floor(sorted.length / 2)];
-}
-
 /** The header of any answer has the revision. */
 const read = (client: EtcdClient, key = '\0') =>
   client.perform({ kind: 'range', key }, { deadlineMs: readWithinMs, requireLeader: true });

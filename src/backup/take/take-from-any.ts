@@ -5,13 +5,14 @@ import type { EtcdClient, EtcdTarget } from '../../etcd/client.ts';
 import { EtcdError, needsLogin } from '../../etcd/error.ts';
 import { remedyFor, type Silence } from '../../etcd/explain-silence.ts';
 import { findMembers } from '../../etcd/find-members.ts';
-import { acknowledged, medianOf, needsRoot, readRevisions } from './acknowledged.ts';
+import { acknowledged, needsRoot, readRevisions } from './acknowledged.ts';
 import { findSplit } from '../../etcd/split-cluster.ts';
 import { manifestPath } from './manifest.ts';
 import { saveRejected } from './save-rejected.ts';
 import { noPassword, type Source, survivors } from './survivors.ts';
 import { type Backup, type BackupRequest, MemberLags, takeBackup } from './take-backup.ts';
 import { NotWritten } from './write-stream.ts';
+import { upperMedian } from '../../lib/upper-median.ts';
 
 interface ClusterBackup extends Backup {
   /** The members that answered, named or not. */
@@ -167,6 +168,6 @@ async function wholeCluster(clients: readonly EtcdClient[], signal?: AbortSignal
     return messageOf(error);
   });
   const members = typeof cluster === 'string' ? [] : cluster.members;
-  const median = medianOf(await readRevisions(members.filter(({ info }) => !info.isLearner)));
+  const median = upperMedian(await readRevisions(members.filter(({ info }) => !info.isLearner)));
   return { cluster, members, known: { clusterId, revision: median ?? revision, answered } };
 }

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import type { FaultTarget } from '../../cluster/fault.ts';
+import { upperMedian } from '../../lib/upper-median.ts';
 
 /** How a link is measured. The peer's kernel answers pings, whether etcd runs or not. */
 export interface PingPlan {
@@ -72,8 +73,7 @@ export function parsePings(line: string): [address: string, Pings] {
 }
 
 /** Undefined if no ping was answered. */
-export const medianRttMs = ({ rttsMs }: Pings): number | undefined =>
-  rttsMs[Math.floor(rttsMs.length / 2)];
+export const medianRttMs = ({ rttsMs }: Pings): number | undefined => upperMedian(rttsMs);
 
 /** Enough pings to see a fault that affects `percent` of the packets. */
 export const pingsFor = (percent: number): PingPlan => ({

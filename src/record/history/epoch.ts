@@ -141,14 +141,14 @@ const wholeHistory = (history: History): Epoch => ({
   },
 });
 
-interface Span {
+interface EpochBounds {
   readonly fromMs: number;
   readonly untilMs: number;
 }
 
 function* operationsWithin(
   history: History,
-  span: Span,
+  span: EpochBounds,
 ): Generator<{ operation: Operation; position: number }> {
   let position = -1;
   for (const recorded of history.operations()) {
@@ -159,7 +159,7 @@ function* operationsWithin(
 }
 
 /** An operation as seen in an epoch: unchanged, with unknown outcome, or undefined. */
-function asSeenIn({ fromMs, untilMs }: Span, operation: Operation): Operation | undefined {
+function asSeenIn({ fromMs, untilMs }: EpochBounds, operation: Operation): Operation | undefined {
   const { invokedMs, returnedMs, outcome } = operation;
   const invokedHere = invokedMs >= fromMs && invokedMs < untilMs;
   const crossesOut = returnedMs >= untilMs;
@@ -174,7 +174,10 @@ const underWay: Operation['outcome'] = {
   error: { code: -1, message: 'it was under way when the next epoch began' },
 };
 
-function* recordsWithin(history: History, { fromMs, untilMs }: Span): Generator<WatchRecord> {
+function* recordsWithin(
+  history: History,
+  { fromMs, untilMs }: EpochBounds,
+): Generator<WatchRecord> {
   const streams = new Map<string, boolean>();
   for (const record of history.watchRecords()) {
     let here = streams.get(record.stream);
