@@ -16,6 +16,7 @@ import { amount } from '../lib/format.ts';
 import { observed, type RecordedRun } from '../record/journal/recorded-run.ts';
 import { defineCheck, type Findings } from './assertion.ts';
 import { explainedBy } from './evidence/explained-by.ts';
+import type { Violation } from '../record/verdict.ts';
 
 /**
  * Judges the requests of users with known permissions (`user` observations). A request that was executed must have
@@ -43,7 +44,7 @@ function judge(run: RecordedRun): Findings {
   if (users.size === 0) return { skipped: 'The load had no users to test' };
   const wasFull = fullAt(run);
   const counts = { executed: 0, refused: 0 };
-  const violations: { message: string; operations?: number[] }[] = [];
+  const violations: Violation[] = [];
   const weigh = (attempt: Attempt, attachments: Attachments): void => {
     const { user, end, operation } = attempt;
     const identity = users.get(user);
@@ -51,15 +52,17 @@ function judge(run: RecordedRun): Findings {
     const granted = accessOf(identity, attempt.needs, attachments);
     if (granted.state === 'unknown') return;
     counts[end] += 1;
-    const report = (message: string): void =>
+    const report = (violation: Violation): void =>
       void violations.push({
-        message,
+        ...violation,
         ...(operation !== undefined && { operations: [operation] }),
       });
     if (granted.state === 'denied' && end === 'executed')
       report(tellExecuted(run, attempt, granted.missing, wasFull(attempt.t)));
     if (granted.state === 'allowed' && end === 'refused')
-      report(`${attempt.member} refused ${attempt.what} to ${user}, whose role grants it`);
+      report({
+        message: `${attempt.member} refused ${attempt.what} to ${user}, whose role grants it`,
+      });
   };
   const unknownSince = weighOperations(run, weigh);
   const noLeases = followAttachments();
@@ -165,13 +168,18 @@ function fullAt({ history }: RecordedRun): (t: number) => boolean {
   return (t) => refusals.some((refusedMs) => Math.abs(refusedMs - t) <= refusesWithinMs);
 }
 
-function tellExecuted(run: RecordedRun, attempt: Attempt, missing: Need, isFull: boolean): string {
+function tellExecuted(
+  run: RecordedRun,
+  attempt: Attempt,
+  missing: Need,
+  isFull: boolean,
+): Violation {
   const { member, what, user, t } = attempt;
   const version = versionAt(run, member, t);
   const flaw = version === undefined ? undefined : uncheckedPermission(version, missing, isFull);
   const { where } = missing;
   const place = where === undefined || where === 'from a key to the end' ? '' : ` ${where}`;
-  return `${member} executed ${what} for ${user}, ${obstacle(missing)}${place}${explainedBy(flaw)}`;
+  return explainedBy(flaw, `${member} executed ${what} for ${user}, ${obstacle(missing)}${place}`);
 }
 
 function obstacle(need: Need): string {

@@ -13,7 +13,6 @@ import { asJson } from '../record/journal/events.ts';
 import type { RecordedRun } from '../record/journal/recorded-run.ts';
 import type { Measurement, Verdict, Violation } from '../record/verdict.ts';
 import { amount } from '../lib/format.ts';
-import { explanationIn } from './evidence/explained-by.ts';
 
 /** A check on a recorded run. `judge` reads only the record, so judging a saved run again gives the same verdict. */
 export interface Assertion {
@@ -148,14 +147,14 @@ const mostListed = 100;
 /** Lists only the first violations. The others still name the flaw of etcd that explains them. */
 export function shorten(verdict: Verdict): Verdict {
   if (verdict.status !== 'violated') return verdict;
-  const unlisted = Map.groupBy(verdict.violations.slice(mostListed), ({ message }) =>
-    explanationIn(message),
-  );
+  const unlisted = Map.groupBy(verdict.violations.slice(mostListed), ({ knownFlaw }) => knownFlaw);
   const violations = [
     ...verdict.violations.slice(0, mostListed),
-    ...[...unlisted].map(([explanation, { length }]) => ({
-      message: `${amount(length, 'more violation')} not listed${explanation}`,
-    })),
+    ...[...unlisted].map(([knownFlaw, { length }]) => {
+      const message = `${amount(length, 'more violation')} not listed`;
+      if (knownFlaw === undefined) return { message };
+      return { message: `${message} (known etcd flaw: ${knownFlaw})`, knownFlaw };
+    }),
   ];
   return { ...verdict, violations };
 }

@@ -55,6 +55,6 @@ function tell(
   const version = versionAt(run, member, t);
   const isIgnored = certificate === 'revoked' && port === 'client' && http === 'separate';
   const hasIt = isIgnored && version !== undefined && hasFlaw(version, ignoresRevocations);
-  const known = explainedBy(hasIt ? ignoresRevocations : undefined);
-  return `${member} accepted a client on its ${port} port whose certificate is ${certificate}${known}`;
+  const message = `${member} accepted a client on its ${port} port whose certificate is ${certificate}`;
+  return explainedBy(hasIt ? ignoresRevocations : undefined, message);
 }

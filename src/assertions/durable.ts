@@ -85,7 +85,7 @@ function judge(
       { ...objects, isLowerBound: mayHaveUndoneMore(run) },
       gaps.length > 0 || hasFailedCut || hasUncheckedPowerCut(run),
       allowed,
-    ),
+    ).map((figure) => (missing > 0 ? markedAsTold(figure) : figure)),
     held: `${heldSummary(surveys, counts, objects)}${hasFailedCut ? ', apart from the power cuts that failed' : ''}`,
   };
 }
@@ -158,6 +158,9 @@ function countsByEpoch(surveys: readonly Survey[]): Record<string, number> {
   }
   return counts;
 }
+
+const markedAsTold = (figure: Measurement): Measurement =>
+  figure.name === 'rpo.writes' ? { ...figure, isInSummary: true } : figure;
 
 function rpo(
   surveys: readonly Survey[],

@@ -151,11 +151,13 @@ function measure(successions: readonly Succession[]): Measurement[] {
   if (slowest === undefined) return [];
   const longest = (name: string, label: string, all: number[], limitMs?: number) => {
     if (all.length === 0) return [];
-    const told = slowest.about === 'at most' ? `${label}, at most` : label;
-    const figure = atLeastIf(
-      slowest.about === 'at least',
-      measurement(name, told, Math.max(...all), 'ms', limitMs),
-    );
+    const isUpperBound = slowest.about === 'at most';
+    const told = isUpperBound ? `${label}, at most` : label;
+    const figure = atLeastIf(slowest.about === 'at least', {
+      ...measurement(name, told, Math.max(...all), 'ms', limitMs),
+      ...(isUpperBound && { isUpperBound }),
+      ...(slowest.hadNoQuorum && { isAfterQuorum: true }),
+    });
     return all.length === 1 ? figure : { ...figure, mean: mean(all) };
   };
   const elected = times.map(({ electedMs }) => electedMs);

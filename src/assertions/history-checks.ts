@@ -201,11 +201,19 @@ function sortedViolations(
     const own = <T extends BareFinding>(some: readonly T[]): T[] =>
       some.filter((finding) => (bugOf(finding) !== undefined) === isKnown);
     const cause = (finding: BareFinding): string =>
-      sentenceCase(bugOf(finding) ?? finding.kind.replaceAll('-', ' '));
+      sentenceCase(bugOf(finding)?.text ?? finding.kind.replaceAll('-', ' '));
+    const flawOf = (finding: BareFinding | undefined) => {
+      const knownFlaw = finding && bugOf(finding)?.id;
+      return knownFlaw === undefined ? {} : { knownFlaw };
+    };
     return [
-      ...own(findings).map((finding) => violationOf(finding, cause(finding))),
-      ...[...Map.groupBy(own(rest), cause)].map(([name, { length }]) => ({
-        message: `${name}: ${length} more`,
+      ...own(findings).map((finding) => ({
+        ...violationOf(finding, cause(finding)),
+        ...flawOf(finding),
+      })),
+      ...[...Map.groupBy(own(rest), cause)].map(([name, alike]) => ({
+        message: `${name}: ${alike.length} more`,
+        ...flawOf(alike[0]),
       })),
     ];
   };

@@ -43,6 +43,7 @@ function judge(run: RecordedRun): Findings {
       return {
         message: `${which} crashed: ${exitReason(detail)}`,
         moments: [{ t, member, text: 'crashed' }],
+        ...(version !== undefined && { etcdVersion: version }),
       };
     }),
     gaps: [

@@ -13,6 +13,12 @@ export const measurement = z.object({
   mean: z.number().optional(),
   /** The true value may be higher, for example because drill could not send more requests. */
   isLowerBound: z.literal(true).optional(),
+  /** The true value may be lower, for example because it is unknown when an election became due. */
+  isUpperBound: z.literal(true).optional(),
+  /** The time counts from the return of the quorum. */
+  isAfterQuorum: z.literal(true).optional(),
+  /** The summary of the verdict states this figure, so a headline does not repeat it. */
+  isInSummary: z.literal(true).optional(),
 });
 export type Measurement = z.infer<typeof measurement>;
 
@@ -36,6 +42,12 @@ export const violation = z.object({
   moments: z.array(violationMoment).optional(),
   /** The power cut, counted from 1, whose copy of the cluster shows it. */
   powerCut: z.int().optional(),
+  /** The known flaw of etcd that explains it: `15247`, `GHSA-xg4h-6gfc-h4m8`. */
+  knownFlaw: z.string().optional(),
+  /** The version of the member at fault, because a run may use several. */
+  etcdVersion: z.string().optional(),
+  /** Writes stopped, and did not resume before the run ended. */
+  writesNeverResumed: z.literal(true).optional(),
   /** The check is inconclusive if the machine was stalled for `forMs` between these times. */
   unlessStalled: z.object({ fromMs: z.number(), toMs: z.number(), forMs: z.number() }).optional(),
 });

@@ -90,6 +90,7 @@ describe('reportModel', () => {
     expect(keyFigures.filter(({ missedBound }) => missedBound)).toEqual([]);
     expect(reportModel(partitionRun({ verdicts: [violatedVerdict] })).keyFigures).toContainEqual({
       label: 'RPO: acknowledged writes lost',
+      isInSummary: true,
       value: 2,
       unit: 'count',
       bound: 0,

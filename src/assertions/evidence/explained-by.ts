@@ -7,18 +7,22 @@ import { versionAt } from '../../facts/versions.ts';
 import { epochAt } from '../../record/history/epoch.ts';
 import { eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts';
 import { membersAt, votersAt } from '../../facts/cluster.ts';
+import type { Violation } from '../../record/verdict.ts';
 
-/** Ends the message of a violation that a known flaw explains. */
-export function explainedBy(id: FlawId | undefined): string {
-  if (id === undefined) return '';
+/** A violation with the known flaw that explains it, if there is one. */
+export function explainedBy(id: FlawId | undefined, message: string): Violation {
+  if (id === undefined) return { message };
   const fixes = fixesOf(id);
   const state = fixes.length === 0 ? 'open' : `fixed in ${fixes.join(', ')}`;
-  return ` (known etcd flaw: ${/^\d+$/.test(id) ? `#${id}` : id}, ${state})`;
+  const name = /^\d+$/.test(id) ? `#${id}` : id;
+  return { message: `${message} (known etcd flaw: ${name}, ${state})`, knownFlaw: id };
 }
 
-/** The end of a message that `explainedBy` wrote; empty if no flaw explains it. */
-export const explanationIn = (message: string): string =>
-  / \(known etcd flaw: [^)]*\)$/.exec(message)?.[0] ?? '';
+/** A race in etcd may have no issue. */
+export interface KnownBug {
+  readonly text: string;
+  readonly id?: string;
+}
 
 /**
  * Faults that freeze a leader, and how long after their revert the deletion of the keys is seen. After a stall of its
@@ -35,7 +39,7 @@ const wrongEvents = ['event-missing', 'event-not-in-log'];
 export function knownBugsIn(
   run: RecordedRun,
   findings: readonly BareFinding[],
-): (finding: BareFinding & Partial<Pick<Finding, 'operations'>>) => string | undefined {
+): (finding: BareFinding & Partial<Pick<Finding, 'operations'>>) => KnownBug | undefined {
   const expiries = findings
     .flatMap(({ kind, atMs }) => (kind === 'early-expiry' ? atMs : []))
     .toSorted((one, other) => one - other);
@@ -56,9 +60,9 @@ export function knownBugsIn(
   const starts = run.history.epochStarts ?? [];
   const renewals = renewalsOnWaking(run, expiries.length > 0 ? pauses : []);
   return ({ kind, atMs, operations = [] }) => {
-    if (kind === 'previous-missing-at-start') return 'known race in etcd';
+    if (kind === 'previous-missing-at-start') return { text: 'known race in etcd' };
     if (kind.startsWith('stale-') && hasJustOutlivedLeader(run, atMs))
-      return 'known race in etcd, after the leader of two voters was removed';
+      return { text: 'known race in etcd, after the leader of two voters was removed' };
     const someHave = (id: FlawId): boolean => versionsAt(atMs).some((each) => hasFlaw(each, id));
     const isBookmark = (kind === 'bookmark-ahead' && !lacksEvents) || kind === 'after-bookmark';
     if (isBookmark && someHave('15220')) return knownBug(15220, knownFlaws.reads[15220]);
@@ -158,5 +162,7 @@ function revokedUntilMs({ by, endsMs, revertedMs }: Freeze, expiries: readonly n
   return Math.min(untilMs, revertedMs + revokes.allWithinMs);
 }
 
-const knownBug = (id: number, { what }: { readonly what: string }): string =>
-  `known etcd bug ${id}, which ${what}`;
+const knownBug = (id: number, { what }: { readonly what: string }): KnownBug => ({
+  id: String(id),
+  text: `known etcd bug ${id}, which ${what}`,
+});

@@ -32,6 +32,8 @@ interface ElectionTime {
   readonly limitMs: number;
   /** The times are only bounds. */
   readonly about: 'at most' | 'at least' | undefined;
+  /** The times count from the return of the quorum. */
+  readonly hadNoQuorum: boolean;
 }
 
 export function judgeVacancy(run: RecordedRun, vacancy: Vacancy, limitMs: number): Succession {
@@ -133,6 +135,7 @@ function judgeElection(vacancy: Vacancy, successor: Reign, timed: Deadline): Suc
     reportedMs: reportedMs === undefined ? undefined : Math.max(0, reportedMs - startMs),
     limitMs,
     about,
+    hadNoQuorum,
   } as const;
   const unreported = `${member} was elected at term ${term}, but most members never reported a new leader`;
   return {

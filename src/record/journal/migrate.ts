@@ -1,3 +1,4 @@
+import { migratedVerdict } from '../migrate-verdict.ts';
 import type { Cut, JournalEvent, JournalEventOf } from './events.ts';
 import type { FaultTrait } from './fault-traits.ts';
 
@@ -8,9 +9,10 @@ export function migrated(events: readonly JournalEvent[]): JournalEvent[] {
   const members = events
     .flatMap((event) => (event.type === 'cluster.started' ? event.members : []))
     .map(({ name }) => name);
-  return events.map((event) =>
-    event.type === 'fault.injecting' ? withFlaps(withTraits(event), members) : event,
-  );
+  return events.map((event) => {
+    if (event.type === 'verdict') return { ...event, verdict: migratedVerdict(event.verdict) };
+    return event.type === 'fault.injecting' ? withFlaps(withTraits(event), members) : event;
+  });
 }
 
 function withTraits(event: Injecting): Injecting {

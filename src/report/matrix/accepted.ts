@@ -7,6 +7,7 @@ import { describeIssue } from '../../lib/schema-issue.ts';
 import type { RunJson } from '../formats/run-json.ts';
 import { failuresOf } from '../model/checks.ts';
 import { inconclusiveIn, isConclusive, type RunResult } from './results.ts';
+import type { Violation } from '../../record/verdict.ts';
 
 const acceptedFields = z.strictObject({
   /** Name of the check that finds it, as in `run.json`; default: every check. */
@@ -77,9 +78,9 @@ export function explain(run: RunJson, bugs: readonly AcceptedBug[]): Explanation
   const found = failuresOf(run.verdicts).map((failure) => ({
     failure,
     // Several bugs may fail the same check.
-    causes: failure.violations.map(({ message }) => {
-      const causes = own.filter((bug) => covers(bug, failure.assertion, message, run));
-      return leavesNoVersion(causes, message, run) ? causes : [];
+    causes: failure.violations.map((violation) => {
+      const causes = own.filter((bug) => covers(bug, failure.assertion, violation, run));
+      return leavesNoVersion(causes, violation, run) ? causes : [];
     }),
   }));
   const excused = found.filter(({ causes }) => causes.every(({ length }) => length > 0));
@@ -109,35 +110,29 @@ const coversDrill = ({ check, issue }: AcceptedBug, { drill }: RunJson): boolean
 const covers = (
   { check = '', issue, versions }: AcceptedBug,
   assertion: string,
-  message: string,
+  { etcdVersion, knownFlaw }: Violation,
   { drill }: RunJson,
 ): boolean =>
   (check || assertion) === assertion &&
-  versionsIn(message).every((version) => isAmong(version, versions)) &&
-  (issue === undefined || drill === regressionOf(issue) || issuesIn(message).includes(issue));
+  (etcdVersion === undefined || isAmong(etcdVersion, versions)) &&
+  (issue === undefined || drill === regressionOf(issue) || knownFlaw === issue);
 
 /** Any version of a run may have caused a failure, unless it names one, or an entry names its issue or its drill. */
-const leavesNoVersion = (bugs: readonly AcceptedBug[], message: string, run: RunJson): boolean =>
-  versionsIn(message).length > 0 ||
+const leavesNoVersion = (
+  bugs: readonly AcceptedBug[],
+  { etcdVersion }: Violation,
+  run: RunJson,
+): boolean =>
+  etcdVersion !== undefined ||
   bugs.some(({ issue, drills }) => issue ?? drills) ||
   versionsOf(run).every((version) => bugs.some(({ versions }) => isAmong(version, versions)));
 
 const versionsOf = ({ versions }: RunJson): string[] => versions.etcd.split(', ');
 
-/** A run may use several versions, so a crash names that of its member: `m1 (etcd 3.7.3) crashed`. */
-const versionsIn = (message: string): string[] =>
-  /^\S+ \(etcd (\S+)\)/.exec(message)?.slice(1) ?? [];
-
 const isAmong = (version: string, range: string): boolean =>
   semver.satisfies(version, range, { includePrerelease: true });
 
 const regressionOf = (issue: string): string => `regression/${issue}`;
-
-/** As checks name them: `Known etcd bug 15247, …` and `(known etcd flaw: #22386, …)`. */
-const issuesIn = (message: string): string[] =>
-  [...message.matchAll(/known etcd (?:bug|flaw:)(?: issue| pull request)? #?([\w-]+)/gi)].flatMap(
-    ([, issue]) => issue ?? [],
-  );
 
 /** Whether the run has a version and a drill of the entry. */
 const concerns = ({ versions, drills }: AcceptedBug, run: RunJson): boolean =>

@@ -8,6 +8,7 @@ import { readRun } from '../../record/journal/read.ts';
 import { type Plan, planFile, readPlan } from '../../record/plan.ts';
 import { type RunJson, runJson, runJsonOf } from '../formats/run-json.ts';
 import { reportModel } from '../model.ts';
+import { migratedVerdict } from '../../record/migrate-verdict.ts';
 
 /** The result of one run. */
 export interface RunResult {
@@ -132,7 +133,8 @@ export async function readResult(folder: string): Promise<RunResult | undefined>
           ),
         (reason) => `Could not read ${path}: ${reason}`,
       );
-  return { folder, cell: json.cell ?? cellOf(json), json: withOldLowerBounds(json) };
+  const verdicts = json.verdicts.map(migratedVerdict);
+  return { folder, cell: json.cell ?? cellOf(json), json: { ...json, verdicts } };
 }
 
 /** Whether a result was cut off, or made of a journal that had no end yet. */
@@ -147,17 +149,6 @@ function isOutdated(result: string, journal: string): boolean {
 /** Older results call a control run `held` if it passed. */
 const withOldControl = (json: RunJson): RunJson =>
   withControl(json, json.verdicts, isControl(json) ? { control: json.command } : {});
-
-/** Older results and journals mark a lower bound only in its label. */
-const withOldLowerBounds = (json: RunJson): RunJson => ({
-  ...json,
-  verdicts: json.verdicts.map((verdict) => ({
-    ...verdict,
-    measurements: verdict.measurements.map((each) =>
-      each.label.endsWith(', at least') ? { ...each, isLowerBound: true } : each,
-    ),
-  })),
-});
 
 /** A control run must fail. */
 export const isControl = ({ command }: RunJson): boolean =>

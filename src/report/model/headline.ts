@@ -6,7 +6,7 @@ import { stopsBeside } from '../../facts/stops.ts';
 import { lengthOf } from '../../facts/span.ts';
 import { listed } from '../../lib/listed.ts';
 import { eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts';
-import type { Verdict } from '../../record/verdict.ts';
+import type { Measurement, Verdict } from '../../record/verdict.ts';
 import { amount, count, duration, sentenceCase } from '../../lib/format.ts';
 import type { Activity } from './activity.ts';
 import { type Changes, changesOf } from './changes.ts';
@@ -66,7 +66,6 @@ function elections(
   // Only `elects` knows when an election became due, and it may have measured an earlier one.
   const loadMs = eventsOf(run, 'load.started')[0]?.t;
   const isOnlyOne = electionsOf(run).filter(({ t }) => t >= (loadMs ?? 0)).length === 1;
-  const tookMs = isOnlyOne ? measured?.value : undefined;
   // Some come between two faults, with a revert, or after a kill that the headline also names.
   const [stop] = stopsBeside(run, faults);
   const sinceMs = Math.min(faults[0]?.injectingMs ?? Infinity, stop?.t ?? Infinity);
@@ -91,15 +90,19 @@ function elections(
   const { member } = election;
   if (wasAskedFor(run, election)) return `leadership was transferred to ${member}`;
   const verb = member === fault.leader ? 'was elected again' : 'took over as leader';
-  if (tookMs === undefined) return `${member} ${verb}`;
+  if (!isOnlyOne || measured === undefined) return `${member} ${verb}`;
+  const took = electionTime(measured, longestWriteGap);
+  return `${member} ${verb} ${measured.isAfterQuorum ? `${took} after the quorum returned` : `in ${took}`}`;
+}
+
+function electionTime(
+  { value, bound = 0, isLowerBound, isUpperBound }: Measurement,
+  longestWriteGap: Activity['longestWriteGap'],
+): string {
+  if (isLowerBound) return `at least ${duration(value)}`;
   // One in time counts from the earliest moment at which it may have begun, which can be before the last write.
-  const isBound =
-    longestWriteGap && lengthOf(longestWriteGap) < tookMs && tookMs <= (measured?.bound ?? 0);
-  const [, about = isBound ? 'at most' : undefined] = measured?.label.split(', ') ?? [];
-  const said = verdicts.map(({ summary }) => summary).join();
-  const took = `${about ? `${about} ` : ''}${duration(tookMs)}`;
-  const hadNoQuorum = said.includes('after quorum returned');
-  return `${member} ${verb} ${hadNoQuorum ? `${took} after the quorum returned` : `in ${took}`}`;
+  const beganEarly = longestWriteGap && lengthOf(longestWriteGap) < value && value <= bound;
+  return isUpperBound || beganEarly ? `at most ${duration(value)}` : duration(value);
 }
 
 /** Includes the longest phases, which show where the time went. */
@@ -123,7 +126,7 @@ function recovery(
   { longestWriteGap }: HeadlineFacts['activity'],
 ): string | undefined {
   const failures = verdicts.flatMap((one) => (one.status === 'violated' ? one.violations : []));
-  if (failures.some(({ message }) => message.startsWith('Writes never resumed'))) return undefined;
+  if (failures.some(({ writesNeverResumed }) => writesNeverResumed)) return undefined;
   if (longestWriteGap?.isCutShort) return undefined;
   const told = (wanted: string) =>
     representative(verdicts).find(({ name }) => name === wanted)?.value;
@@ -143,9 +146,9 @@ function losses(run: RecordedRun, verdicts: readonly Verdict[], first: Verdict |
   const inCuts = representative(verdicts).find(({ name }) => name === 'power-cuts.lost');
   const areCutsTold = inCuts !== undefined && first?.measurements.includes(inCuts);
   const atLeast = inCuts?.isLowerBound ? 'at least ' : '';
-  const isTold =
-    !areCutsTold &&
-    /\d acknowledged writes? (?:was|were|is|are) (?:lost|missing)/.test(first?.summary ?? '');
+  const isTold = first?.measurements.some(
+    ({ name, isInSummary }) => name === 'rpo.writes' && isInSummary,
+  );
   return [
     isTold ? undefined : loss(run, verdicts),
     inCuts === undefined || areCutsTold
@@ -208,6 +211,7 @@ function firstOf(
   const [found, ...more] = verdicts.filter((verdict) => verdict.status === status);
   if (found === undefined) return undefined;
   if (more.length === 0) return found.summary;
-  const verb = word === 'failed' ? word : more.length === 1 ? `is ${word}` : `are ${word}`;
+  const be = more.length === 1 ? 'is' : 'are';
+  const verb = status === 'violated' ? word : `${be} ${word}`;
   return `${found.summary.replace(/\.$/, '')}; ${amount(more.length, 'more check')} ${verb}`;
 }

@@ -125,7 +125,12 @@ test('a hidden deletion does not rule out early progress notifications', () => {
     kind,
     atMs: 2000,
   }));
-  expect(findings.map(knownBugsIn(run, findings)).join()).toMatch(/18089.*15220/);
+  expect(
+    findings
+      .map(knownBugsIn(run, findings))
+      .flatMap((bug) => bug?.id ?? [])
+      .join(),
+  ).toMatch(/18089.*15220/);
 });
 
 test('does not blame progress notifications if the member has other events than the rest', () => {
@@ -299,7 +304,7 @@ test.each([
     epochStarts: [{ kind, startedMs: 1000, restoredRevision: 4, state: () => [] }],
   });
   const finding = { kind: 'state-mismatch', atMs } as const;
-  expect(knownBugsIn(run, [finding])(finding)?.includes('20055') ?? false).toBe(is);
+  expect(knownBugsIn(run, [finding])(finding)?.id === '20055').toBe(is);
 });
 
 test.each([
@@ -314,7 +319,7 @@ test.each([
     ],
   });
   const finding = { kind, atMs: 2000 };
-  expect(knownBugsIn(run, [finding])(finding)).toMatch(bug);
+  expect(knownBugsIn(run, [finding])(finding)?.text).toMatch(bug);
 });
 
 test.each([
@@ -382,6 +387,6 @@ test.each([
     membership('m1', 'out', 10_000),
     elected('m2', 3, 12_000),
   ];
-  const bug = knownBugsIn(runOf({ members, events }), [])({ kind: 'stale-read', atMs });
+  const bug = knownBugsIn(runOf({ members, events }), [])({ kind: 'stale-read', atMs })?.text;
   expect(bug?.includes('the leader of two voters was removed') ?? false).toBe(isKnown);
 });

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { explainedBy } from '../../../src/assertions/evidence/explained-by.ts';
 import { conclude } from '../../../src/assertions/assertion.ts';
+import type { Violation } from '../../../src/record/verdict.ts';
 import { type AcceptedBug, unusedBugs } from '../../../src/report/matrix/accepted.ts';
 import { comparisonOf } from '../../../src/report/matrix/comparison.ts';
 import { matrixAnnotations, matrixJunit } from '../../../src/report/matrix/formats.ts';
@@ -357,7 +358,10 @@ describe('an accepted bug', () => {
   });
 
   test('is not the finding of a check that also failed for another reason', () => {
-    const violations = [{ message: 'Known etcd bug 15247' }, { message: 'A write was lost' }];
+    const violations = [
+      { message: 'Known etcd bug 15247', knownFlaw: '15247' },
+      { message: 'A write was lost' },
+    ];
     const verdicts = [{ ...verdictOf('durable', 'violated'), violations }];
     const both = resultOf(cell, { ...run().json, verdicts });
     const { matrix } = judged([both], [1], [{ ...bug, issue: '15247' }]);
@@ -392,7 +396,7 @@ describe('an accepted bug', () => {
 
   describe('without a check', () => {
     const { check: _, ...any } = bug;
-    const found = (drill: string, ...messages: string[]) =>
+    const found = (drill: string, ...messages: (string | Violation)[]) =>
       resultOf(`${drill} members=3 etcd=3.7.3`, {
         ...run().json,
         drill,
@@ -401,11 +405,13 @@ describe('an accepted bug', () => {
           {
             ...verdictOf('lease.no-early-expiry', 'violated'),
             status: 'violated',
-            violations: messages.map((message) => ({ message })),
+            violations: messages.map((each) =>
+              typeof each === 'string' ? { message: each } : each,
+            ),
           },
         ],
       });
-    const known = 'Known etcd bug 15247, a resumed leader revokes leases: lease 1';
+    const known = { message: 'lease 1 expired early', knownFlaw: '15247' };
     const statusWith = (result: RunResult, changed: Partial<AcceptedBug>) =>
       statusOf(result.json, [{ ...any, ...changed }]);
 
@@ -416,7 +422,7 @@ describe('an accepted bug', () => {
 
     test('does not cover the crash of another version in the same run', () => {
       const statusOn = (version: string) => {
-        const { json } = found('pause', `m1 (etcd ${version}) crashed: panic`);
+        const { json } = found('pause', { message: 'm1 crashed', etcdVersion: version });
         const versions = { ...json.versions, etcd: '3.6.16, 3.7.3' };
         return statusOf({ ...json, versions }, [{ ...any, drills: ['pause'] }]);
       };
@@ -432,15 +438,15 @@ describe('an accepted bug', () => {
       expect(statusWith(found('pause', 'Revision 15247 is lost'), { issue })).toBe('violated');
       expect(statusWith(found('regression/15247', 'lease 1'), { issue })).toBe('accepted');
       for (const flaw of ['GHSA-3wh4-j44w-pg92', '22386'] as const) {
-        const message = `m1 accepted a client${explainedBy(flaw)}`;
-        expect(statusWith(found('auth', message), { issue: flaw })).toBe('accepted');
+        const violation = explainedBy(flaw, 'm1 accepted a client');
+        expect(statusWith(found('auth', violation), { issue: flaw })).toBe('accepted');
       }
     });
 
     test('covers a check that failed because of several bugs, however often', () => {
       const flaws = ['GHSA-x35m-3gp4-4fh5', 'GHSA-xg4h-6gfc-h4m8'];
       const messages = flaws.flatMap((id) =>
-        Array.from({ length: 80 }, () => `m1 executed a put (known etcd flaw: ${id}, open)`),
+        Array.from({ length: 80 }, () => ({ message: 'm1 executed a put', knownFlaw: id })),
       );
       const verdict = conclude({ name: 'access' }, { violations: messages, held: '' });
       const result = resultOf(cell, { ...run().json, verdicts: [verdict] });

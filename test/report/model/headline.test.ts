@@ -267,7 +267,13 @@ test('says if the time of an election counts from the return of the quorum', () 
     event.type === 'verdict'
       ? {
           ...event,
-          verdict: { ...event.verdict, summary: 'New leader 1.2 s after quorum returned' },
+          verdict: {
+            ...event.verdict,
+            measurements: event.verdict.measurements.map((each) => ({
+              ...each,
+              isAfterQuorum: true as const,
+            })),
+          },
         }
       : event,
   );
@@ -304,7 +310,7 @@ test('tells how many writes were lost if the failure names only the first', () =
 test('says that the time of an election is only an upper bound', () => {
   const summary = 'New leader in at most 2.1 s (limit 4.2 s): m3, term 3';
   const measurements: Measurement[] = [
-    { name: 'election.time', label: 'Time to elect, at most', value: 2100, unit: 'ms' },
+    { name: 'election.time', label: 'Time to elect', value: 2100, unit: 'ms', isUpperBound: true },
   ];
   const verdict = { ...violatedVerdict, status: 'held', summary, measurements } as const;
   expect(reportModel(partitionRun({ verdicts: [verdict] })).headline).toContain(
