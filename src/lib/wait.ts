@@ -15,6 +15,12 @@ export interface Wait {
   readonly signal?: AbortSignal;
 }
 
+export class TimedOut extends DrillError {}
+
+/** Whether a wait expired, also if the error was passed on with more words. */
+export const isTimeout = (error: unknown): boolean =>
+  error instanceof TimedOut || (error instanceof DrillError && isTimeout(error.cause));
+
 class NotYet extends Error {}
 
 /**
@@ -50,7 +56,7 @@ export async function eventually<T>(
   } catch (error) {
     if (!(error instanceof NotYet)) throw error;
     const message = `Timed out after ${formatDuration(withinMs)} waiting for ${subject}${reason}`;
-    throw new DrillError(message, code);
+    throw new TimedOut(message, code);
   } finally {
     ended.abort();
   }

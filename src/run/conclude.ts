@@ -16,6 +16,7 @@ import { gravestOf, type Outcome, outcomeOf, type TimelineEnd } from './outcome.
 import type { Recorder } from './recorder.ts';
 import type { DrillRun } from './run-drill.ts';
 import { ScenarioError } from './scenario-error.ts';
+import { isTimeout } from '../lib/wait.ts';
 
 /** A run that was judged and reported; its journal stays open until `correct`. */
 export interface Concluded {
@@ -71,7 +72,7 @@ function excuseStall(end: TimelineEnd, run: RecordedRun): TimelineEnd {
   const step = stepsOf(run).findLast(({ error }) => error === message) ?? failedOutsideSteps(run);
   if (code !== exitCode.violated || step === undefined || !wasStalled(run, step)) return end;
   const stoodMs = stalledMs(run, step);
-  if (stoodMs < shortestWaitMs && !message.startsWith('Timed out')) return end;
+  if (stoodMs < shortestWaitMs && !isTimeout(end.error)) return end;
   const reason = message + butStalled(stoodMs);
   return { kind: 'failed', error: new DrillError(reason, exitCode.inconclusive, end.error) };
 }

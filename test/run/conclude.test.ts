@@ -5,6 +5,7 @@ import { afterAll, expect, test } from 'vitest';
 import { membersSurvive } from '../../src/assertions/members-survive.ts';
 import { oneLeaderPerTerm } from '../../src/assertions/one-leader-per-term.ts';
 import { DrillError } from '../../src/lib/errors.ts';
+import { TimedOut } from '../../src/lib/wait.ts';
 import { eventsOf } from '../../src/record/journal/recorded-run.ts';
 import { createReporters } from '../../src/report/formats/create.ts';
 import { conclude, correct } from '../../src/run/conclude.ts';
@@ -70,7 +71,7 @@ test.each([
   for (const event of stalls) recorder.write(event);
   recorder.write({ type: 'step.ended', t: 16_000, step: 'Recover', outcome: 'failed', error });
   const plan = { folder: own.path, reporter: {}, cell: { scenario: {} } } as unknown as DrillRun;
-  const end = { kind: 'failed', error: new DrillError(error, 1) } as const;
+  const end = { kind: 'failed', error: new TimedOut(error, 1) } as const;
 
   const { outcome } = await conclude(plan, recorder, historyChecker(), end, []);
   expect(outcome.exitCode).toBe(exitCode);
@@ -150,7 +151,7 @@ test.each([
   });
   recorder.write({ type: 'stall', t, where: 'Docker host', lastedMs: 8000 });
   const plan = { folder: own.path, reporter: {}, cell: { scenario: {} } } as unknown as DrillRun;
-  const error = new DrillError('Timed out after 10 s waiting for a leader', 1);
+  const error = new TimedOut('Timed out after 10 s waiting for a leader', 1);
   recordFailure(error, { ...recorder, nowMs: () => 26_000 });
   const end = { kind: 'failed', error } as const;
 
