@@ -7,7 +7,7 @@ import { compileAhead } from '../docker/images/from-go.ts';
 import { listRuns } from '../cluster/pods/list-runs.ts';
 import { warnings } from './screen.ts';
 import { resolveEtcdImage } from '../docker/images/resolve-etcd-image.ts';
-import type { DrillRun } from '../run/run-drill.ts';
+import type { DrillRun } from '../run/drill-run.ts';
 import type { SettledCell } from './settle-run.ts';
 
 /**

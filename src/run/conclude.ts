@@ -14,7 +14,7 @@ import type { HistoryChecker } from './history-checker.ts';
 import { assertionsOf, judge } from './judge.ts';
 import { gravestOf, type Outcome, outcomeOf, type TimelineEnd } from './outcome.ts';
 import type { Recorder } from './recorder.ts';
-import type { DrillRun } from './run-drill.ts';
+import type { DrillRun } from './drill-run.ts';
 import { ScenarioError } from './scenario-error.ts';
 import { isTimeout } from '../lib/wait.ts';
 

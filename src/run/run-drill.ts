@@ -2,20 +2,14 @@ import { join } from 'node:path';
 import type { Logger } from 'pino';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { Member } from '../cluster/member.ts';
-import { type Attachment, attachCluster } from '../cluster/attached/attach-cluster.ts';
+import { attachCluster } from '../cluster/attached/attach-cluster.ts';
 import { prepareCluster, startCluster } from '../cluster/pods/start-cluster.ts';
-import type { ClusterSpec } from '../cluster/spec.ts';
 import { allSettled } from '../lib/all-settled.ts';
 import { formatDuration } from '../lib/duration.ts';
-import type { Engine, EtcdImage } from '../docker/engine.ts';
 import { DrillError, exitCode, messageOf } from '../lib/errors.ts';
 import { makeFolder, privateFolder } from '../lib/private-folder.ts';
 import { loadStockClient } from '../load/application.ts';
-import type { Invocation } from '../record/journal/events.ts';
-import type { Reporter } from '../report/formats/reporter.ts';
-import type { AlertsPlan } from '../alerts/record-alerts.ts';
 import { bareStage } from './bare-stage.ts';
-import type { Cell } from './cells.ts';
 import { keepData } from './keep-data.ts';
 import { openDiagnostics } from './diagnostics.ts';
 import { conclude, correct } from './conclude.ts';
@@ -30,47 +24,9 @@ import { performStep } from './step.ts';
 import { performTimeline } from './timeline.ts';
 import { UndoStack } from '../lib/undo-stack.ts';
 import pTimeout from 'p-timeout';
+import type { DrillRun } from './drill-run.ts';
 
-/** Everything that a run needs, checked before it starts. */
-export type DrillRun = RunSettings & (OnNewCluster | OnExternalCluster);
-
-export interface OnNewCluster {
-  readonly engine: Engine;
-  readonly toolbox: string;
-  /** The image of the API servers, with `--kubernetes`. */
-  readonly apiServer?: string;
-  /** Save the data of all members if the run fails. */
-  readonly keepData?: boolean;
-  readonly shared?: undefined;
-}
-
-export interface OnExternalCluster {
-  readonly shared: Pick<Attachment, 'members' | 'rules' | 'docker'>;
-}
-
-interface RunSettings {
-  readonly run: string;
-  /** Created by the run. */
-  readonly folder: string;
-  readonly cell: Cell;
-  readonly spec: ClusterSpec;
-  readonly images: readonly [EtcdImage, ...EtcdImage[]];
-  /** Versions that members change to during the drill. */
-  readonly laterImages: readonly EtcdImage[];
-  readonly invocation: Invocation;
-  readonly timeoutMs: number;
-  /** The load runs on after the drill until it has sent this many operations. */
-  readonly operations: number;
-  /** Alert rules to evaluate during the drill. */
-  readonly alerts?: AlertsPlan;
-  readonly keep: boolean;
-  /** Shown before the run. */
-  readonly notices: readonly string[];
-  readonly drillVersion: string;
-  readonly reporter: Reporter;
-  /** Aborted by Ctrl-C or SIGTERM. */
-  readonly interrupt: AbortSignal;
-}
+export type { DrillRun };
 
 const startStep = 'Start the cluster';
 const undoWithinMs = 60_000;

@@ -7,7 +7,7 @@ import { nameList } from '../lib/listed.ts';
 import type { JournalEvent } from '../record/journal/events.ts';
 import { asJson, journalSchema } from '../record/journal/events.ts';
 import { checksOf } from './judge.ts';
-import type { DrillRun, OnExternalCluster, OnNewCluster } from './run-drill.ts';
+import type { DrillRun, OnExternalCluster, OnNewCluster } from './drill-run.ts';
 
 /** The first event of the journal: what runs, with which settings and versions. */
 export function startEvent(plan: DrillRun, t: number): JournalEvent {

@@ -11,7 +11,7 @@ import { createReporters } from '../../src/report/formats/create.ts';
 import { conclude, correct } from '../../src/run/conclude.ts';
 import { historyChecker } from '../../src/run/history-checker.ts';
 import { openRecorder } from '../../src/run/recorder.ts';
-import type { DrillRun } from '../../src/run/run-drill.ts';
+import type { DrillRun } from '../../src/run/drill-run.ts';
 import { ScenarioError } from '../../src/run/scenario-error.ts';
 import { recordFailure } from '../../src/run/step.ts';
 import { partitionRun } from '../fixtures/recorded-run.ts';

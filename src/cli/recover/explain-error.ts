@@ -1,6 +1,6 @@
 import type { EtcdTarget } from '../../etcd/client.ts';
 import { endpointText } from '../../etcd/endpoint.ts';
-import { type EtcdError, needsLogin } from '../../etcd/error.ts';
+import { type EtcdError, needsLogin, isCompacted, isFutureRevision } from '../../etcd/error.ts';
 import { refusesLogins, remedyFor, restartForLogins } from '../../etcd/explain-silence.ts';
 import type { Login } from '../../etcd/diagnosis/commands.ts';
 import { freeSpace, losesRewrittenKeys } from '../../etcd/diagnosis/free-space.ts';
@@ -23,23 +23,32 @@ export function explainError(
   login: Login,
   target: EtcdTarget,
 ): DrillError {
-  const advice = /compacted/.test(error.details)
-    ? revision === undefined
-      ? 'Somebody compacted the cluster while drill read its keys: run the command again.'
-      : 'etcd has removed that revision: take the keys from a backup with `--from FILE`.'
-    : /future revision/.test(error.details)
-      ? 'The cluster has not reached that revision: name an older one.'
-      : isFull(error)
-        ? fullText(revision, login)
-        : refusesLogins.test(error.details)
-          ? `Name another member with \`--endpoints\`, and restart this one: ${restartForLogins}.`
-          : needsLogin(error.details)
-            ? 'Log in as a user who may read and write these keys, with `--user` or `user` in the cluster file.'
-            : (remedyFor({ target, error }) ??
-              (withoutLeader.test(error.details)
-                ? 'The cluster has probably lost its quorum, or is overloaded. Start the members that are down, and run the command again. If all are running, `drill diagnose` names the cause.'
-                : 'Check the member, or name another with `--endpoints`, and run the command again.'));
+  const advice = adviceFor(error, revision, login, target);
   return new DrillError(`${error.message}. ${advice}`, undefined, error);
+}
+
+function adviceFor(
+  error: EtcdError,
+  revision: number | undefined,
+  login: Login,
+  target: EtcdTarget,
+): string {
+  const { details } = error;
+  if (isCompacted(details))
+    return revision === undefined
+      ? 'Somebody compacted the cluster while drill read its keys: run the command again.'
+      : 'etcd has removed that revision: take the keys from a backup with `--from FILE`.';
+  if (isFutureRevision(details))
+    return 'The cluster has not reached that revision: name an older one.';
+  if (isFull(error)) return fullText(revision, login);
+  if (refusesLogins.test(details))
+    return `Name another member with \`--endpoints\`, and restart this one: ${restartForLogins}.`;
+  if (needsLogin(details))
+    return 'Log in as a user who may read and write these keys, with `--user` or `user` in the cluster file.';
+  const usual = withoutLeader.test(details)
+    ? 'The cluster has probably lost its quorum, or is overloaded. Start the members that are down, and run the command again. If all are running, `drill diagnose` names the cause.'
+    : 'Check the member, or name another with `--endpoints`, and run the command again.';
+  return remedyFor({ target, error }) ?? usual;
 }
 
 const withoutLeader = /no leader|request timed out|no answer within/;

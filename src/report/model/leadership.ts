@@ -1,18 +1,16 @@
-import { lengthOf } from '../../facts/span.ts';
+import { lengthOf, type Span } from '../../facts/span.ts';
 import { epochAt } from '../../record/history/epoch.ts';
 import type { JournalEvent } from '../../record/journal/events.ts';
 import { eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts';
 
-interface Span {
+interface TermSpan extends Span {
   readonly term: number;
-  readonly startMs: number;
-  readonly endMs: number;
 }
 
 /** The leaders over time, as a majority and as each member reported them. */
 export interface Leadership {
   /** Null while a majority reported none. */
-  readonly leaders: readonly (Span & { readonly leader: string | null })[];
+  readonly leaders: readonly (TermSpan & { readonly leader: string | null })[];
   readonly lanes: readonly { readonly member: string; readonly spans: readonly RoleSpan[] }[];
 }
 
@@ -29,7 +27,7 @@ export type Role =
   | 'unreachable'
   | 'down';
 
-export interface RoleSpan extends Span {
+export interface RoleSpan extends TermSpan {
   readonly role: Role;
 }
 
@@ -64,9 +62,8 @@ export function leadershipOf(run: RecordedRun, durationMs: number): Leadership {
       const spans = lanes.get(member) ?? [];
       lanes.set(member, spans);
       const role = roleOf(member, self, newestTerm);
-      const last = spans.at(-1);
-      if (role === undefined || (last?.role === role && last.term === self.term)) continue;
-      append(spans, { role, term: self.term, startMs: event.t, endMs: durationMs });
+      if (role === undefined) continue;
+      appendRole(spans, { role, term: self.term, startMs: event.t, endMs: durationMs });
     }
   }
   const names = [...lanes.keys()].toSorted(byName);
@@ -133,8 +130,13 @@ function roleOf(member: string, self: Self, newestTerm: number): Role | undefine
   return self.term < newestTerm ? 'stale-leader' : 'leader';
 }
 
+function appendRole(spans: RoleSpan[], next: RoleSpan): void {
+  const last = spans.at(-1);
+  if (last?.role !== next.role || last.term !== next.term) append(spans, next);
+}
+
 /** Ends the last span where the next one starts. */
-function append<T extends Span>(spans: T[], next: T): void {
+function append<T extends TermSpan>(spans: T[], next: T): void {
   const last = spans.pop();
   if (last !== undefined) spans.push({ ...last, endMs: next.startMs });
   spans.push(next);
