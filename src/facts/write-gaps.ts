@@ -1,6 +1,6 @@
 import { eventsOf, observed, type RecordedRun } from '../record/journal/recorded-run.ts';
 import { lastWriteWithinMs, sendingEndMs, wasCutShort } from './load-end.ts';
-import { contains, lengthOf, longestOf, overlaps, type Span, without } from './span.ts';
+import { contains, lengthOf, longestOf, overlaps, type Span } from './span.ts';
 import { onlyReads, type Write, writesOf } from './writes.ts';
 
 /** How long clients went without an acknowledged write in one span. */
@@ -184,12 +184,4 @@ function areRare(writes: readonly Write[]): boolean {
     ({ invokedMs }, index) => invokedMs - (writes[index - 1]?.invokedMs ?? invokedMs) >= steadyMs,
   );
   return writes.length >= fewestWrites && pauses.length > writes.length / 2;
-}
-
-/** The parts of a time that lie in none of the spans; the last one may be empty. */
-export function partsOutside(spans: readonly Span[], startMs: number, endMs: number) {
-  const parts = without({ startMs, endMs }, spans);
-  const last = parts.find((part) => part.endMs === endMs);
-  const interrupted = parts.filter((part) => part !== last);
-  return { interrupted, last: last ?? { startMs: endMs, endMs } };
 }

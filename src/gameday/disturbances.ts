@@ -1,6 +1,6 @@
 import { absences } from '../facts/absences.ts';
 import { type Fault, faultsOf } from '../facts/faults.ts';
-import { partsOutside } from '../facts/write-gaps.ts';
+import { without } from '../facts/span.ts';
 import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
 import { finalStep, steadyStep } from '../run/timeline.ts';
 import type { StageEnd } from './judge-stage.ts';
@@ -73,15 +73,16 @@ export function disturbancesOf(run: RecordedRun): readonly Disturbance[] {
 
 /** A fault raises no alert while it has nothing to act on. */
 function whilePresent(run: RecordedRun, fault: Fault): Disturbance[] {
-  const { interrupted, last } = partsOutside(absences(run, fault), fault.injectingMs, fault.endMs);
-  return [...interrupted, last]
-    .filter(({ startMs, endMs }, index) => index === 0 || startMs < endMs)
-    .map(({ startMs, endMs }) => ({
+  const { injectingMs } = fault;
+  const parts = without({ startMs: injectingMs, endMs: fault.endMs }, absences(run, fault));
+  return (parts.length > 0 ? parts : [{ startMs: injectingMs, endMs: injectingMs }]).map(
+    ({ startMs, endMs }) => ({
       ...fault,
       injectingMs: startMs,
       injectedMs: Math.max(startMs, fault.injectedMs),
       endMs,
-    }));
+    }),
+  );
 }
 
 /** When something began or took effect that may raise an alert, after the first disturbance. */
