@@ -183,9 +183,12 @@ function violationsOf(found: PowerCut, writes: readonly Write[]): Violation[] {
 }
 
 /** A cluster that does not answer may only lack the time for it, but one that exits has a reason. */
-function notStarted({ cut, t: checkedMs, startedMs }: PowerCut, failure: string): Violation {
+function notStarted(
+  { cut, t: checkedMs, startedMs, hasExited }: PowerCut,
+  failure: string,
+): Violation {
   const message = `After power cut ${cut} the cluster did not start: ${exitReason(failure)}`;
-  if (/ exited: /.test(failure)) return { message };
+  if (hasExited) return { message };
   const fromMs = startedMs ?? checkedMs - usualWaitMs;
   return { message, unlessStalled: { fromMs, toMs: checkedMs, forMs: (checkedMs - fromMs) / 2 } };
 }

@@ -14,6 +14,8 @@ export type Revived<T> =
   | {
       readonly kind: 'failed';
       readonly reason: string;
+      /** Otherwise the member may only have lacked the time to answer. */
+      readonly hasExited: boolean;
       readonly members: readonly { readonly name: string; readonly problem?: string }[];
     };
 

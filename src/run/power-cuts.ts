@@ -194,7 +194,7 @@ async function check({ clone, revision, expected, revive }: PowerCut): Promise<J
     compare(members, revision, expected).catch((error) => ({ unknown: messageOf(error) })),
   );
   return revived.kind === 'failed'
-    ? { failure: revived.reason, copy: revived.members }
+    ? { failure: revived.reason, hasExited: revived.hasExited, copy: revived.members }
     : revived.result;
 }
 

@@ -96,8 +96,9 @@ test.for([
 
 test('cannot tell whether a cluster starts while the machine is stalled', () => {
   const stall: JournalEvent = { type: 'stall', t: 51_000, where: 'drill', lastedMs: 40_000 };
-  const judged = (failure: string, events: JournalEvent[], startedMs = 10_000) => {
-    const run = runOf({ events: [...events, { ...cut({ failure, startedMs }), t: 52_000 }] });
+  const judged = (failure: string, events: JournalEvent[], hasExited = false) => {
+    const failed = cut({ failure, hasExited, startedMs: 10_000 });
+    const run = runOf({ events: [...events, { ...failed, t: 52_000 }] });
     return excuse(run, judge(run));
   };
   const silent = 'm1 did not answer: no answer within 1 s';
@@ -106,7 +107,9 @@ test('cannot tell whether a cluster starts while the machine is stalled', () => 
     status: 'inconclusive',
     summary: `After power cut 1 the cluster did not start: ${silent}, but the machine was stalled for 40 s of that time`,
   });
-  expect(judged('m1 exited: wal: crc mismatch', [stall])).toMatchObject({ status: 'violated' });
+  expect(judged('m1 exited: wal: crc mismatch', [stall], true)).toMatchObject({
+    status: 'violated',
+  });
 });
 
 test('cannot tell without the data of the running cluster, or without a cut', () => {

@@ -196,7 +196,8 @@ async function revive<T>(
         const problem = silence[index];
         return problem === undefined ? { name } : { name, problem };
       });
-      return { kind: 'failed', reason, members: found };
+      const hasExited = silent.some((member) => exited.has(member));
+      return { kind: 'failed', reason, hasExited, members: found };
     }
     return { kind: 'started', result: await use(serving) };
   } finally {

@@ -11,8 +11,15 @@ export function migrated(events: readonly JournalEvent[]): JournalEvent[] {
     .map(({ name }) => name);
   return events.map((event) => {
     if (event.type === 'verdict') return { ...event, verdict: migratedVerdict(event.verdict) };
+    if (event.type === 'observation' && event.name === 'power-cut') return withExit(event);
     return event.type === 'fault.injecting' ? withFlaps(withTraits(event), members) : event;
   });
+}
+
+function withExit(event: JournalEventOf<'observation'>): JournalEventOf<'observation'> {
+  const { failure } = event.data;
+  if (typeof failure !== 'string') return event;
+  return { ...event, data: { hasExited: failure.includes(' exited: '), ...event.data } };
 }
 
 function withTraits(event: Injecting): Injecting {

@@ -111,6 +111,8 @@ const powerCut = z.object({
   startedMs: ms.optional(),
   /** Why the cluster did not start from the disks. */
   failure: z.string().optional(),
+  /** Whether a member exited then, instead of only being silent. */
+  hasExited: z.boolean().optional(),
   /** Its members then, each with why it exited or did not answer; older journals lack them. */
   copy: z.array(z.object({ name: z.string(), problem: z.string().optional() })).optional(),
   /** Revisions of writes that are missing. */

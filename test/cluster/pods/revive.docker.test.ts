@@ -64,8 +64,9 @@ test('a clone holds what was acknowledged before, and its cluster does not distu
 
 test('says why a cluster does not start', async () => {
   const revived = await (await revival())('missing', () => Promise.resolve());
-  expect(revived).toEqual({
+  expect(revived).toMatchObject({
     kind: 'failed',
+    hasExited: true,
     reason: expect.stringMatching(/^m\d exited: .*missing/),
   });
 });

@@ -25,3 +25,11 @@ test('a flapping partition without links cuts its targets off', () => {
     ['m1', 'm3'],
   ]);
 });
+
+test.each([
+  ['m1 exited: panic', true],
+  ['m1 did not answer: no leader', false],
+])('a stored power cut that failed with "%s" has an exit: %s', (failure, hasExited) => {
+  const cut = { type: 'observation', t: 1, name: 'power-cut', data: { failure } } as const;
+  expect(migrated([cut])).toMatchObject([{ data: { hasExited } }]);
+});
