@@ -11,6 +11,9 @@ const unitMs = new Map([
 ]);
 const part = /(\d+(?:\.\d+)?) ?(ms|min|[smh]) ?/gy;
 
+/** Matches the text of a whole duration, for schemas. */
+export const durationPattern = new RegExp(`^(?:${part.source})+$`);
+
 /** Converts a duration to milliseconds; throws a `DrillError` if it is invalid. */
 export function durationMs(value: Duration): number {
   if (typeof value === 'number' && Number.isFinite(value) && value >= 0) return value;

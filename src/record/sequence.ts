@@ -1,9 +1,10 @@
 import { z } from 'zod';
+import { durationPattern } from '../lib/duration.ts';
 
 /** What has just happened in the cluster when an action begins. */
 export const moments = ['recovery', 'revert', 'election', 'snapshot'] as const;
 
-const duration = z.string().regex(/^\d+(\.\d+)?(ms|s|m)$/, 'expected a duration such as "500ms"');
+const duration = z.string().regex(durationPattern, 'expected a duration such as "500ms"');
 
 /** One fault or operation of a sequence. */
 export const action = z.strictObject({
