@@ -32,7 +32,3 @@ export const maySelect = (
   labels: Readonly<Record<string, string>>,
 ): boolean =>
   matchers.every((each) => !(each.label in labels) || accepts(each, labels[each.label] ?? ''));
-
-/** Every target has an `instance`. Any other label may be missing. */
-export const acceptsAll = (matcher: Matcher): boolean =>
-  /^(?:\w+=~"\.\*"|instance(?:=~"\.\+"|!=""))$/.test(matcherText(matcher));

@@ -1,8 +1,6 @@
 import { z } from 'zod';
 import { messageOf } from '../lib/errors.ts';
 import { fetchWithLogin } from '../lib/fetch-with-login.ts';
-import { metricOf, selectorsOf } from './promql.ts';
-import { type RecordingRule, rulesBehind } from './recording-rule.ts';
 
 /** The answer to an instant query. */
 export interface Answer {
@@ -10,42 +8,6 @@ export interface Answer {
   readonly values: readonly number[];
   /** Why something may be missing in it. */
   readonly warnings: readonly string[];
-}
-
-/** How a rule is evaluated; `problem` says why the last evaluation failed. */
-interface Evaluation {
-  readonly problem?: string | undefined;
-  readonly isUnevaluated?: true;
-  /** In seconds since 1970. */
-  readonly evaluatedAt?: number;
-  /** For how many seconds an alert is pending before it fires. */
-  readonly waits?: number;
-  /** For how many seconds an alert goes on firing after its cause has ended. */
-  readonly keepsFiring?: number;
-}
-
-export interface AlertRule extends Evaluation {
-  readonly name: string;
-  /** Its group, and its place among the alerts there. */
-  readonly group: string;
-  readonly index: number;
-  readonly interval?: number;
-  readonly expr?: string | undefined;
-  readonly labels?: Readonly<Record<string, string>>;
-  readonly active: readonly ActiveAlert[];
-}
-
-export interface Recorded extends RecordingRule, Evaluation {
-  readonly group: string;
-  /** Seconds between two evaluations; 0 if not known. */
-  readonly interval: number;
-}
-
-export interface ActiveAlert {
-  readonly state: 'pending' | 'firing';
-  readonly labels: Readonly<Record<string, string>>;
-  readonly annotations: Readonly<Record<string, string>>;
-  readonly value: number;
 }
 
 /** The values of one series, with the time in seconds since 1970. */
@@ -145,9 +107,7 @@ const rulesAnswer = z.object({
             labels: z.record(z.string(), z.string()).catch({}),
             health: z.string().optional(),
             lastError: z.string().optional(),
-            lastEvaluation: z.string().default(''),
             duration: z.number().catch(0),
-            keepFiringFor: z.number().catch(0),
             alerts: z.array(activeAlert).catch([]),
           }),
         ),
@@ -156,115 +116,21 @@ const rulesAnswer = z.object({
   }),
 });
 
-/** Of Prometheus itself; servers that only store what others evaluate do not answer like this. */
-const ownAnswer = z.object({ data: z.object({ reloadConfigSuccess: z.boolean() }) });
-
-/** The rules for alerts; undefined if the server evaluates none itself. Old servers ignore `only`. */
-export async function alertRules(
-  prometheus: string,
-  withinMs?: number,
-  only?: string,
-): Promise<AlertRule[] | undefined> {
-  const filter = only === undefined ? '' : `&rule_name[]=${encodeURIComponent(only)}`;
-  const parsed = rulesAnswer.safeParse(
-    await get(prometheus, `api/v1/rules?type=alert${filter}`, withinMs),
-  );
-  if (!parsed.success) return undefined;
-  const { groups } = parsed.data.data;
-  const alerts = groups.flatMap(({ name: group, interval, rules }) =>
-    rules
-      .filter(({ type }) => type === 'alerting')
-      .map((rule, index) => ({
-        name: rule.name,
-        group,
-        index,
-        interval,
-        active: rule.alerts,
-        ...(rule.duration > 0 && { waits: rule.duration }),
-        ...(rule.keepFiringFor > 0 && { keepsFiring: rule.keepFiringFor }),
-        expr: rule.query,
-        labels: rule.labels,
-        ...evaluationOf(rule),
-      })),
-  );
-  if (groups.some(({ rules }) => rules.length > 0)) return alerts;
-  const info = await get(prometheus, 'api/v1/status/runtimeinfo').catch(() => undefined);
-  return ownAnswer.safeParse(info).success ? [] : undefined;
-}
-
-/** The recording rules that expressions read, directly or through others. All rules may be megabytes. */
-export async function recordingRules(
-  prometheus: string,
-  exprs: readonly string[],
-): Promise<Recorded[]> {
-  const known: Recorded[] = [];
-  const asked = new Set<string>();
-  const found = new Set<Recorded>();
-  for (let selectors = exprs.flatMap(selectorsOf); selectors.length > 0;) {
-    const metrics = new Set(selectors.map(metricOf));
-    const names = [...metrics].filter((name) => !asked.has(name));
-    const rules = names.length > 0 ? await recordingRulesNamed(prometheus, names) : [];
-    // Old servers ignore the names.
-    known.push(...rules.filter(({ record }) => !asked.has(record)));
-    for (const name of [...names, ...rules.map(({ record }) => record)]) asked.add(name);
-    const next = selectors
-      .flatMap((selector) => rulesBehind(selector, known))
-      .filter((rule) => !found.has(rule));
-    for (const rule of next) found.add(rule);
-    selectors = next.flatMap(({ expr }) => selectorsOf(expr));
-  }
-  return [...found];
-}
-
-async function recordingRulesNamed(
-  prometheus: string,
-  names: readonly string[],
-): Promise<Recorded[]> {
-  // A selector without a name may select any rule by `__name__`.
-  const only = names.includes('') ? [] : names;
-  const groups = await ruleGroups(prometheus, 'rule_name', only, 'type=record');
-  return groups.flatMap(({ name: group, interval, rules }) =>
-    rules
-      .filter(({ type }) => type === 'recording')
-      .map((rule) => ({
-        record: rule.name,
-        expr: rule.query ?? '',
-        labels: rule.labels,
-        group,
-        interval,
-        ...evaluationOf(rule),
-      })),
-  );
-}
-
 /** Proxies refuse long addresses. */
 const namesPerAddress = 50;
 
-/** At least the rules or groups with these names. */
+/** At least the rules or groups with these names; all without a name. */
 export async function ruleGroups(
   prometheus: string,
   by: 'rule_name' | 'rule_group',
   names: readonly string[],
-  ...more: string[]
+  withinMs?: number,
 ) {
   const only = names.length > namesPerAddress ? [] : names;
-  const filters = [...more, ...only.map((name) => `${by}[]=${encodeURIComponent(name)}`)];
-  return rulesAnswer.parse(await get(prometheus, `api/v1/rules?${filters.join('&')}`)).data.groups;
+  const filters = only.map((name) => `${by}[]=${encodeURIComponent(name)}`);
+  const answer = await get(prometheus, `api/v1/rules?${filters.join('&')}`, withinMs);
+  return rulesAnswer.parse(answer).data.groups;
 }
-
-const evaluationOf = ({
-  health,
-  lastError,
-  lastEvaluation,
-}: z.infer<typeof rulesAnswer>['data']['groups'][0]['rules'][0]): Evaluation => ({
-  ...(Date.parse(lastEvaluation) > 0 && { evaluatedAt: secondsOf(lastEvaluation) }),
-  ...(health === 'unknown' && { isUnevaluated: true as const }),
-  ...(health === 'err' && { problem: lastError ?? 'no reason given' }),
-});
-
-/** Keeps the microseconds, which `Date` drops: two rules of a group often run within the same millisecond. */
-const secondsOf = (time: string): number =>
-  Math.floor(Date.parse(time) / 1000) + Number(/\.\d+/.exec(time)?.[0] ?? 0);
 
 /** Throws an error that says why there is no answer. */
 export async function get(

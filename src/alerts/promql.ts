@@ -1,7 +1,7 @@
 import { parser } from '@prometheus-io/lezer-promql';
 import type { Matcher } from './matcher.ts';
 
-export type Node = ReturnType<typeof parser.parse>['topNode'];
+type Node = ReturnType<typeof parser.parse>['topNode'];
 
 /** Each rule is read many times, for each of its tests. */
 const parsed = new Map<string, Node>();
@@ -43,7 +43,7 @@ export interface Part {
   readonly limit?: string;
 }
 
-export const comparisons: readonly string[] = ['Gtr', 'Gte', 'Lss', 'Lte', 'Eql', 'Neq'];
+const comparisons: readonly string[] = ['Gtr', 'Gte', 'Lss', 'Lte', 'Eql', 'Neq'];
 const sets: readonly string[] = ['And', 'Or', 'Unless'];
 
 /** The parts of an expression, each once. */
@@ -162,21 +162,12 @@ export const delaysOf = (expr: string): { selector: string; delays: Delay[] }[] 
       if (outer.name === 'OffsetExpr' && isLast)
         delays.unshift({ offset: textOf(outer.getChild('OffsetDurationExpr')) });
       if (outer.name === 'SubqueryExpr')
-        delays.unshift({
-          step: textOf(outer.getChildren('DurationExpr')[1]),
-          readBy: textOf(functionAround(outer)),
-        });
+        delays.unshift({ step: textOf(outer.getChildren('DurationExpr')[1]) });
     }
     return { selector: textOf(node), delays };
   });
 
-/** `readBy` is the function that takes the subquery. */
-export type Delay =
-  | { readonly offset: string }
-  | { readonly step: string; readonly readBy: string };
-
-const functionAround = ({ parent }: Node): Node | null =>
-  parent && (parent.getChild('FunctionIdentifier') ?? functionAround(parent));
+type Delay = { readonly offset: string } | { readonly step: string };
 
 /** Without those around the expression: one at its end would hide what follows. */
 export function withoutComments(expr: string): string {
@@ -276,13 +267,13 @@ export function nestedRangesOf(expr: string): string[][] {
     .map(around);
 }
 
-export const children = (node: Node): Node[] => {
+const children = (node: Node): Node[] => {
   const found: Node[] = [];
   for (let child = node.firstChild; child; child = child.nextSibling) found.push(child);
   return found;
 };
 
-export const nodes = (node: Node): Node[] => [node, ...children(node).flatMap(nodes)];
+const nodes = (node: Node): Node[] => [node, ...children(node).flatMap(nodes)];
 
 /** The labels in `by (…)` and `on (…)`. */
 export const groupedBy = (expr: string): string[] =>

@@ -4,9 +4,10 @@ import { allSettled } from '../lib/all-settled.ts';
 import { exitCode, messageOf } from '../lib/errors.ts';
 import { eventually, sleep } from '../lib/wait.ts';
 import { warmUpMs } from './hold.ts';
-import { type AlertRule, alertRules, patientMs, query, recordingRules } from './prometheus.ts';
+import { query } from './prometheus.ts';
 import type { RuleFile } from './read-rules.ts';
 import { type Journal, type Note, noteTo, recordValues } from './record-values.ts';
+import { ruleStates } from './rule-states.ts';
 import { type RunningPrometheus, runPrometheus } from './run-prometheus.ts';
 import { serveMetrics, type Targets } from './serve-metrics.ts';
 import { everySeconds, noticedWithinMs, prometheusConfig } from './setups.ts';
@@ -145,11 +146,13 @@ function watchAlerts(
   const firstUntilMs = performance.now() + 2 * everySeconds * 1000;
   const look = async (): Promise<void> => {
     const current: typeof known = new Map();
-    const loaded = (await alertRules(url, patientMs)) ?? [];
-    const rules = loaded.filter(({ group, index }) => chosen.has(`${group}#${index}`));
-    for (const { group, index, active } of rules) {
-      const rule = `${group}#${index}`;
-      for (const { state, labels, annotations, value } of active) {
+    const rules = (await ruleStates(url)).filter(({ id }) => chosen.has(id));
+    for (const { id: rule, alerts, error } of rules) {
+      if (error !== undefined && !failed.has(rule)) {
+        failed.add(rule);
+        note('alert-error', { rule, setup, reason: error });
+      }
+      for (const { state, labels, annotations, value } of alerts) {
         const series = JSON.stringify(labels);
         const key = `${rule} ${series}`;
         current.set(key, { rule, series, state });
@@ -167,11 +170,6 @@ function watchAlerts(
         note('alert', { rule, setup, series, state: 'inactive' });
       }
     known = current;
-    const unfailed = rules.filter(({ group, index }) => !failed.has(`${group}#${index}`));
-    for (const error of await errorsOf(url, unfailed)) {
-      failed.add(error.rule);
-      note('alert-error', { ...error, setup });
-    }
   };
   const loop = (async () => {
     while (!stopping.signal.aborted) {
@@ -194,27 +192,4 @@ function watchAlerts(
       await loop;
     },
   };
-}
-
-/** Why alerts, or the recording rules behind them, cannot be evaluated. Exported for its test. */
-export async function errorsOf(
-  url: string,
-  rules: readonly AlertRule[],
-): Promise<{ rule: string; reason: string }[]> {
-  const failingBehind = async (some: readonly AlertRule[]): Promise<string | undefined> => {
-    // After a lost answer, the next look asks again.
-    const recorded = await recordingRules(
-      url,
-      some.flatMap(({ expr }) => expr ?? []),
-    ).catch(() => []);
-    const failing = recorded.find(({ problem }) => problem !== undefined);
-    return failing && `\`${failing.record}\`: ${failing.problem}`;
-  };
-  const isAnyFailing = (await failingBehind(rules)) !== undefined;
-  const errors = [];
-  for (const rule of rules) {
-    const reason = rule.problem ?? (isAnyFailing ? await failingBehind([rule]) : undefined);
-    if (reason !== undefined) errors.push({ rule: `${rule.group}#${rule.index}`, reason });
-  }
-  return errors;
 }

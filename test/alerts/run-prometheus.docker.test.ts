@@ -2,9 +2,8 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { findPrometheus } from '../../src/alerts/find-prometheus.ts';
-import { alertRules } from '../../src/alerts/prometheus.ts';
-import { errorsOf } from '../../src/alerts/record-alerts.ts';
 import { recordSimulations } from '../../src/alerts/record-values.ts';
+import { ruleStates } from '../../src/alerts/rule-states.ts';
 import { runPrometheus } from '../../src/alerts/run-prometheus.ts';
 import { connectEngine } from '../../src/docker/connect-engine.ts';
 import { temporaryFolder } from '../fixtures/snapshots.ts';
@@ -42,8 +41,9 @@ test('an alert has its own error, or that of a recording rule behind it', async 
   using folder = temporaryFolder();
   const rules = [
     { record: 'x:up', expr: clash },
+    { record: 'y:up', expr: 'x:up' },
     { alert: 'Own', expr: clash },
-    { alert: 'Behind', expr: 'x:up == 0' },
+    { alert: 'Behind', expr: 'y:up == 0' },
     { alert: 'Fine', expr: 'up == 0' },
   ];
   const groups = [{ name: 'a', interval: '1s', rules }];
@@ -54,11 +54,13 @@ test('an alert has its own error, or that of a recording rule behind it', async 
     groups,
     signal,
   );
-  const errors = async () => errorsOf(prometheus.url, (await alertRules(prometheus.url)) ?? []);
-  await expect.poll(errors, { timeout: 60_000 }).toEqual([
-    { rule: 'a#0', reason: expect.stringContaining('same labelset') },
-    { rule: 'a#1', reason: expect.stringMatching(/^`x:up`: .*same labelset/) },
-  ]);
+  await expect
+    .poll(() => ruleStates(prometheus.url), { timeout: 60_000 })
+    .toMatchObject([
+      { id: 'a#0', error: expect.stringContaining('same labelset') },
+      { id: 'a#1', error: expect.stringMatching(/^`x:up`: .*same labelset/) },
+      { id: 'a#2', error: undefined },
+    ]);
 });
 
 test('a failed query about a made-up case is recorded as an error of its rule', async () => {
