@@ -10,8 +10,6 @@ import { needsLogin } from './error.ts';
 export interface Silence {
   readonly target: EtcdTarget;
   readonly error: unknown;
-  /** When it was asked, by `performance.now()`, if that timed out. */
-  readonly hungSinceMs?: number;
 }
 
 /** Why no member answers at these addresses, and what to do about it. `what`: if others do answer. */

@@ -42,12 +42,10 @@ export async function firstVoter(targets: readonly EtcdTarget[]): Promise<EtcdTa
 
 async function askWith(target: EtcdTarget): Promise<Answer | Silence> {
   await using client = openClient(target);
-  const askedMs = performance.now();
   try {
     return { target, status: await openAdmin(client).status(answersWithinMs) };
   } catch (error) {
-    const hasHung = /no (?:answer|connection) within/.test(messageOf(error));
-    return { target, error, ...(hasHung && { hungSinceMs: askedMs }) };
+    return { target, error };
   }
 }
 

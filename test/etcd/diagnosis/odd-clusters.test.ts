@@ -5,7 +5,6 @@ import { expect, test } from 'vitest';
 import { diagnose } from '../../../src/etcd/diagnosis/diagnose.ts';
 import { readCluster } from '../../../src/etcd/diagnosis/read-cluster.ts';
 import { findMembers } from '../../../src/etcd/find-members.ts';
-import { askStatus } from '../../../src/etcd/locate-member.ts';
 import { type FakeMember, startFakeMembers } from '../../fixtures/fake-members.ts';
 
 const closed = (port: number) => ({ member: `127.0.0.1:${port}`, address: `127.0.0.1:${port}` });
@@ -131,17 +130,3 @@ test('a member that was silent only at first is no stranger', async () => {
   const { members, strangers } = await findMembers(cluster.at(1, 2, 3));
   expect([members.length, strangers]).toEqual([3, []]);
 });
-
-test(
-  'remembers since when a member hangs, but not for one that refuses',
-  { timeout: 15_000 },
-  async () => {
-    await using mute = createServer(
-      (socket) => void socket.on('error', () => socket.destroy()).resume(),
-    );
-    await once(mute.listen(0, '127.0.0.1'), 'listening');
-    const { port } = mute.address() as AddressInfo;
-    expect(await askStatus(closed(port))).toHaveProperty('hungSinceMs');
-    expect(await askStatus(closed(1))).not.toHaveProperty('hungSinceMs');
-  },
-);
