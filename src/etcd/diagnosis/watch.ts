@@ -117,7 +117,8 @@ export function observedIn(recording: Recording): Observed {
 function restartIn({ startMs, first, last, probes }: Recording): Seen<boolean> {
   const unseen = { unseen: because.noMetrics };
   if (!last) return unseen;
-  if (!first) return tellsStart(last) ? { value: !startedBefore(last, startMs) } : unseen;
+  const tellsAge = tellsStart(last) && last.clockAheadMs !== undefined;
+  if (!first) return tellsAge ? { value: !startedBefore(last, startMs) } : unseen;
   if (restartedBetween(first, last)) return { value: true };
   // Without a start time, a new process may have overtaken the counters of a young one.
   const wasRefused = probes.some(({ outcome }) => outcome === 'refused');
