@@ -3,8 +3,10 @@ import { expect, test } from 'vitest';
 import type { Diagnosis } from '../../src/etcd/diagnosis/diagnose.ts';
 import { openAdmin } from '../../src/etcd/admin.ts';
 import { openClient } from '../../src/etcd/client.ts';
+import { watchEvents } from '../../src/etcd/watch-events.ts';
+import { startSingleEtcd } from '../fixtures/docker/single-etcd.ts';
 import { drill } from '../fixtures/drill.ts';
-import { temporaryFolder } from '../fixtures/snapshots.ts';
+import { temporaryFolder, written } from '../fixtures/snapshots.ts';
 import { until } from '../fixtures/until.ts';
 
 test('`drill diagnose` names what was done to a cluster, and its commands repair it', async () => {
@@ -50,4 +52,49 @@ test('`drill diagnose` names what was done to a cluster, and its commands repair
   const gone = await drill(['diagnose', '--endpoints', address]);
   expect(gone).toMatchObject({ exitCode: 3, stdout: '' });
   expect(gone.stderr).toContain('No member answers');
+});
+
+async function failuresOf(cwd: string, ...words: string[]) {
+  const { exitCode, stdout, stderr } = await drill(['diagnose', '--json', ...words], { cwd });
+  expect({ exitCode, stderr }).toEqual({ exitCode: 1, stderr: '' });
+  return (JSON.parse(stdout) as Diagnosis).findings.filter(
+    ({ severity }) => severity === 'failure',
+  );
+}
+
+test('data in no volume is a failure, and so is its loss', async () => {
+  using folder = temporaryFolder();
+  const cwd = folder.path;
+  const flags = ['--initial-cluster-token=same'];
+  {
+    await using etcd = await startSingleEtcd({ flags });
+    const members = [{ endpoint: etcd.address, container: etcd.containerId }];
+    const file = written(cwd, JSON.stringify({ members }), 'cluster.yaml');
+    expect(await failuresOf(cwd, '--on', file, '--quick')).toMatchObject([{ code: 'no-volume' }]);
+    expect((await etcd.exec(['etcdctl', 'put', 'key', 'value'])).exitCode).toBe(0);
+    const backUp = ['backup', '--endpoints', etcd.address, '--to', 'backups'];
+    expect((await drill(backUp, { cwd })).exitCode).toBe(0);
+  }
+  await using replaced = await startSingleEtcd({ flags });
+  expect(await failuresOf(cwd, '--endpoints', replaced.address, '--quick')).toMatchObject([
+    { code: 'behind-backup', why: expect.stringContaining('at revision 1, its backup at 2') },
+  ]);
+});
+
+test('names a member whose client closes no watch', { tags: ['long'] }, async () => {
+  using folder = temporaryFolder();
+  await using etcd = await startSingleEtcd();
+  await using client = openClient({ member: 'm1', address: etcd.address });
+  const request = { case: 'createRequest', value: { key: Buffer.from('key') } } as const;
+  const ignore = (): void => undefined;
+  using leak = new DisposableStack();
+  const stream = watchEvents(client, request, { onEvent: ignore, onAnswer: ignore, onEnd: ignore });
+  leak.defer(stream.close);
+  leak.adopt(
+    setInterval(() => stream.send(request), 20),
+    clearInterval,
+  );
+  expect(await failuresOf(folder.path, '--endpoints', etcd.address)).toMatchObject([
+    { rule: 'leaked-watches', member: 'default' },
+  ]);
 });

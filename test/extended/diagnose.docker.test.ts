@@ -163,8 +163,8 @@ test.each<Case>([
     before: ({ members, inject }) => inject(zones(members, { rtt: '250ms' }), { untilEnd: true }),
     during: (cluster) => write(cluster, 200, 10),
   },
-])('finds $finds', { timeout: 180_000 }, async ({ finds, spec, etcd = '3.7.4', ...broken }) => {
-  await using pods = await startPods(spec, { name: 'diagnose', etcd });
+])('finds $finds', { timeout: 180_000 }, async ({ finds, spec, etcd, ...broken }) => {
+  await using pods = await startPods(spec, { name: 'diagnose', ...(etcd && { etcd }) });
   const found = await findings(pods.cluster, broken);
   const rules = found.map(({ rule }) => rule).filter((rule) => !usual.includes(rule));
   expect(rules, JSON.stringify(found)).toEqual(finds);
@@ -172,7 +172,7 @@ test.each<Case>([
 
 test('the commands against a full database make room', { timeout: 180_000 }, async () => {
   const spec = { quotaBytes: 16 * mebibyte };
-  await using pods = await startPods(spec, { name: 'diagnose', etcd: '3.7.4' });
+  await using pods = await startPods(spec, { name: 'diagnose' });
   const { cluster } = pods;
   const before = async (): Promise<void> => {
     // Old revisions of the same keys.
@@ -195,7 +195,7 @@ test('the commands against a full database make room', { timeout: 180_000 }, asy
 
 // How long it takes decides whether it is a finding.
 test('sees a defragmentation, and how long it took', { timeout: 180_000 }, async () => {
-  await using pods = await startPods({ members: 1 }, { name: 'diagnose', etcd: '3.7.4' });
+  await using pods = await startPods({ members: 1 }, { name: 'diagnose' });
   const { client, admin } = pods.cluster.member('m1');
   const before = await readMetrics(client.target);
   await admin.defragment();
