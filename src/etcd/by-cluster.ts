@@ -19,6 +19,13 @@ export class SeveralClusters extends DrillError {
 export const inAnotherCluster = (clusterId: string): string =>
   `it runs in another cluster, ${clusterId}`;
 
+/** The error of a member that answers, but not for this cluster. */
+export class InAnotherCluster extends Error {
+  constructor(clusterId: string) {
+    super(inAnotherCluster(clusterId));
+  }
+}
+
 /** Lists endpoints by the cluster that they belong to: `aa (m1, m3) and bb (m2)`. */
 export function byCluster(
   endpoints: readonly { readonly endpoint: string; readonly clusterId: string }[],

@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { DrillError, messageOf } from '../lib/errors.ts';
 import { learnerRefusal } from './authorization.ts';
-import { inAnotherCluster } from './by-cluster.ts';
+import { InAnotherCluster } from './by-cluster.ts';
 import type { EtcdTarget } from './client.ts';
 import { isOwnAddress } from './endpoint.ts';
 import { needsLogin } from './error.ts';
@@ -74,7 +74,7 @@ export function remedyFor({ target: { address, tls }, error }: Silence): string 
   if (needsLogin(said)) return 'Log in as root with `--user`, or with `user` in the cluster file.';
   if (learnerRefusal.test(said)) return nameVoter;
   if (refusesLogins.test(said)) return `Restart it: ${restartForLogins}.`;
-  if (said.startsWith(inAnotherCluster('')))
+  if (error instanceof InAnotherCluster)
     return 'It was started or restored on its own: `drill diagnose` says how to get it back.';
   if (said.includes('ECONNREFUSED')) return isOwnAddress(address) ? refusedHere : refused;
   if (/ENOTFOUND|EAI_AGAIN/.test(said)) return `This machine does not know that name. ${nameEach}`;

@@ -3,7 +3,7 @@ import { DrillError } from '../lib/errors.ts';
 import { openAdmin } from './admin.ts';
 import type { MemberInfo, MemberStatus } from './admin-answers.ts';
 import { BrokenCluster } from './broken-cluster.ts';
-import { inAnotherCluster, nameOneCluster, SeveralClusters } from './by-cluster.ts';
+import { InAnotherCluster, nameOneCluster, SeveralClusters } from './by-cluster.ts';
 import { type EtcdTarget, openClient } from './client.ts';
 import { startWithAll } from './diagnosis/initial-cluster.ts';
 import { explainSilence, type Silence } from './explain-silence.ts';
@@ -120,7 +120,7 @@ async function findAt(named: readonly EtcdTarget[], electionMs: number): Promise
   // Any other named address that does not answer is probably that of a missing member.
   const found = located.map(({ info, there, own }) => {
     if (!there || !isAnswer(there)) return { info, asked: own ?? left.shift() ?? there };
-    const error = new Error(inAnotherCluster(there.status.clusterId));
+    const error = new InAnotherCluster(there.status.clusterId);
     return { info, asked: split.includes(info.id) ? { target: there.target, error } : there };
   });
   return {

@@ -1,7 +1,7 @@
 import { openAdmin } from './admin.ts';
 import type { MemberInfo, MemberStatus } from './admin-answers.ts';
 import { learnerRefusal } from './authorization.ts';
-import { inAnotherCluster, SeveralClusters } from './by-cluster.ts';
+import { InAnotherCluster, SeveralClusters } from './by-cluster.ts';
 import { type EtcdTarget, openClient } from './client.ts';
 import { endpointOf, endpointPattern, isOwnAddress } from './endpoint.ts';
 import type { Silence } from './explain-silence.ts';
@@ -101,7 +101,7 @@ export async function locate(
   // A member that starts alone has the id that follows from its addresses: often the same as before.
   const alone = answers.find((each) => !isInCluster(each));
   if (!found && alone)
-    return { target: alone.target, error: new Error(inAnotherCluster(alone.status.clusterId)) };
+    return { target: alone.target, error: new InAnotherCluster(alone.status.clusterId) };
   return found ?? asked.find(isSilence);
 }
 

@@ -1,7 +1,7 @@
 import { EtcdError, isCompacted, isFutureRevision } from '../../etcd/error.ts';
 import { openAdmin } from '../../etcd/admin.ts';
 import { type EtcdClient, openClient } from '../../etcd/client.ts';
-import { inAnotherCluster } from '../../etcd/by-cluster.ts';
+import { InAnotherCluster } from '../../etcd/by-cluster.ts';
 import { compareHashes } from '../../etcd/compare-hashes.ts';
 import { findLacking, mostUsers, unhashedReader, userEntry } from '../../etcd/compare-unhashed.ts';
 import { askForAccess } from '../../etcd/diagnosis/read-access.ts';
@@ -248,10 +248,8 @@ async function driftsOf(own: FoundMember, others: readonly FoundMember[]) {
 }
 
 /** A member that runs alone is worth a look, one that is down is told by its name. */
-function whyMissing(silence: Silence | undefined): string {
-  const said = messageOf(silence?.error);
-  return said.startsWith(inAnotherCluster('')) ? said : 'no answer';
-}
+const whyMissing = (silence: Silence | undefined): string =>
+  silence?.error instanceof InAnotherCluster ? silence.error.message : 'no answer';
 
 const behindAt = (revision: number): string =>
   `it has not reached revision ${revision}: it lags, or its data differs`;

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { compareData } from '../../../src/backup/take/compare-data.ts';
 import { comparisonLines } from '../../../src/cli/backup/backup-lines.ts';
 import { openClient } from '../../../src/etcd/client.ts';
-import { inAnotherCluster } from '../../../src/etcd/by-cluster.ts';
+import { InAnotherCluster } from '../../../src/etcd/by-cluster.ts';
 import { type FoundCluster, findMembers } from '../../../src/etcd/find-members.ts';
 import {
   AuthUserGetResponseSchema,
@@ -117,9 +117,10 @@ test('names the members that have the data of a backup, and those that were not 
 
 test('tells a member that runs in another cluster from one that is down', async () => {
   const target = { member: 'x', address: 'x:1' };
-  const missing = [inAnotherCluster('bb'), 'connect ECONNREFUSED'].map((said, index) => ({
+  const errors = [new InAnotherCluster('bb'), new Error('connect ECONNREFUSED')];
+  const missing = errors.map((error, index) => ({
     info: { id: String(index), name: '', peerUrls: [], clientUrls: [], isLearner: false },
-    silence: { target, error: new Error(said) },
+    silence: { target, error },
   }));
   const { notCompared } = await compared([7], [], missing);
   expect(notCompared).toEqual(['0 (it runs in another cluster, bb)', '1 (no answer)']);
