@@ -23,10 +23,14 @@ export function describeIssue(
     (at, name) => (at as Record<PropertyKey, unknown> | undefined)?.[name],
     input,
   );
-  if (value === undefined && issue.code === 'invalid_type' && issue.path.length > 0)
+  if (value === undefined && isWrongType(issue) && issue.path.length > 0)
     return `${place} is missing`;
   return `${place} is ${shown(value)}: ${issue.message}`;
 }
+
+/** A discriminated union has no errors of its options, and its message lists the choices. */
+const isWrongType = (issue: z.core.$ZodIssue): boolean =>
+  issue.code === 'invalid_type' || (issue.code === 'invalid_union' && issue.errors.length > 0);
 
 const listOf = (fields: readonly string[]): string =>
   fields.length > 0 ? `, only ${fields.join(', ')}` : '';

@@ -66,6 +66,7 @@ test.for([
     'name: x\ncluster: c.yaml\nhypothesis: [{ query: up, is: ">= 1" }]\nstages: [{ drill: kill }]\n',
     /:3:14: .*expected `prometheus`/,
   ],
+  [`name: x\n${rest}stages: [{ drill: kill }]\n`, /:1:1: plan\.cluster is missing\.$/],
   ['name: [', /:1:\d+: /],
   ['name: x\nstages:\n\t- { drill: kill }\n', /:3:1: Tabs are not allowed as indentation\.$/],
 ] as const)('a mistake is reported with line and column: %j', ([text, message]) => {
