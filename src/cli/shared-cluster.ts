@@ -11,7 +11,7 @@ import { hasOtherHistory } from '../backup/take/other-history.ts';
 import { backupsIfAny } from '../backup/take/rotate.ts';
 import { verifyBackup } from '../backup/take/verify-backup.ts';
 import { readClusterFile } from '../cluster/attached/cluster-file.ts';
-import { settingOf } from '../cluster/attached/etcd-settings.ts';
+import { settingOf } from '../etcd/settings.ts';
 import { requireExternal } from '../cluster/attached/guard-faults.ts';
 import {
   type IdentifiedMember,

@@ -1,12 +1,35 @@
-/** The value of a flag on a command line of etcd. If it is repeated, etcd uses the last one, but merges feature gates. */
+/** A word of a command line, or a flag with the word that holds its value. */
+export interface Flag {
+  /** Without dashes. Undefined for a word that belongs to no flag. */
+  readonly name: string | undefined;
+  /** Undefined for a switch such as `--pre-vote`. */
+  readonly value: string | undefined;
+  /** The value is a word of its own, as in `--name m1`. */
+  readonly isApart: boolean;
+}
+
+/** A negative number is a value. */
+const flagPattern = /^--?([a-z][\w-]*)(?:=(.*))?$/is;
+
+/** Groups the words of a command line, whether written as `--name=m1`, `-name=m1` or `--name m1`. */
+export function flagsIn(words: readonly string[]): Flag[] {
+  const flags: Flag[] = [];
+  for (const word of words) {
+    const [, name, value] = flagPattern.exec(word) ?? [];
+    const last = flags.at(-1);
+    if (name !== undefined) flags.push({ name, value, isApart: false });
+    else if (last?.name !== undefined && last.value === undefined)
+      flags.splice(-1, 1, { name: last.name, value: word, isApart: true });
+    else flags.push({ name: undefined, value: word, isApart: true });
+  }
+  return flags;
+}
+
+/** The value of a flag. If it is repeated, etcd uses the last one, but merges feature gates. */
 export function flagValue(words: readonly string[], name: string): string | undefined {
-  const values = words.flatMap((word, at) => {
-    if (/^--?([^=]*)/.exec(word)?.[1] !== name) return [];
-    if (word.includes('=')) return word.replace(/^[^=]*=/, '');
-    const next = words[at + 1];
-    // `--pre-vote` alone is a switch; a negative number is a value.
-    return next === undefined || /^--?[a-z]/.test(next) ? 'true' : next;
-  });
+  const values = flagsIn(words)
+    .filter((flag) => flag.name === name)
+    .map(({ value = 'true' }) => value);
   return name === 'feature-gates' && values.length > 0 ? values.join(',') : values.at(-1);
 }
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { isAfterStart } from '../../src/etcd/diagnosis/edited.ts';
-import type { EtcdInvocation } from '../../src/cluster/attached/etcd-settings.ts';
+import type { EtcdInvocation } from '../../src/etcd/settings.ts';
 import { parseClusterSpec } from '../../src/cluster/spec.ts';
 import type { DrillRun } from '../../src/run/run-drill.ts';
 import { startEvent } from '../../src/run/start-event.ts';

@@ -3,7 +3,7 @@ import { docker } from '../../docker/docker-errors.ts';
 import { type Engine, labels } from '../../docker/engine.ts';
 import type { EtcdTarget } from '../../etcd/client.ts';
 import type { Machine } from '../../etcd/diagnosis/machine.ts';
-import { dataFolderOf, type EtcdInvocation, settingOf } from './etcd-settings.ts';
+import { dataFolderOf, type EtcdInvocation, settingOf } from '../../etcd/settings.ts';
 import type { Place } from './identify-members.ts';
 import { deletedFiles, whyEmptied } from './limits.ts';
 import { remarksIn, whyCannotStart } from './file-faults.ts';

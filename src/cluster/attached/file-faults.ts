@@ -6,13 +6,8 @@ import { readMetrics, sumOf } from '../../etcd/diagnosis/read-metrics.ts';
 import { isSwitchedOn } from '../../etcd/is-switched-on.ts';
 import { supports } from '../../etcd/releases/features.ts';
 import { quoted } from '../../lib/advice.ts';
-import {
-  dataFolderOf,
-  type EtcdInvocation,
-  logFile,
-  openFiles,
-  settingOf,
-} from './etcd-settings.ts';
+import { dataFolderOf, type EtcdInvocation, settingOf } from '../../etcd/settings.ts';
+import { logFile, openFiles } from './etcd-settings.ts';
 
 /** etcd begins the next log file only when the last one has this size. */
 export const fullLogBytes = 64_000_000;

@@ -4,7 +4,8 @@ import type { Engine } from '../../docker/engine.ts';
 import { endpointOf, isLoopback, isWildcard } from '../../etcd/endpoint.ts';
 import { DrillError } from '../../lib/errors.ts';
 import { hostIn } from '../../lib/own-address.ts';
-import { type EtcdInvocation, namesEtcd, urlsIn } from './etcd-settings.ts';
+import { type EtcdInvocation, urlsIn } from '../../etcd/settings.ts';
+import { namesEtcd } from './etcd-settings.ts';
 import { invocationOf, readInvocation } from './read-invocation.ts';
 
 /** A running container of somebody else's that runs etcd, and how this machine reaches its client port. */

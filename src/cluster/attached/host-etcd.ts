@@ -9,14 +9,8 @@ import { DrillError, explained } from '../../lib/errors.ts';
 import { hostIn } from '../../lib/own-address.ts';
 import type { Session } from '../session.ts';
 import { describeHost } from './describe-host.ts';
-import {
-  BrokenSettings,
-  type EtcdInvocation,
-  parseFile,
-  printFile,
-  settingOf,
-  urlsIn,
-} from './etcd-settings.ts';
+import { type EtcdInvocation, settingOf, urlsIn } from '../../etcd/settings.ts';
+import { BrokenSettings, parseFile, printFile } from './etcd-settings.ts';
 import { printFileFaults, whyCannotStart } from './file-faults.ts';
 import { isK3s, manifestsOf, mountsOfPod, mountsOfUnit } from './host-service.ts';
 import { deletedFiles, orphaned, otherFolder, whyDataIsLost } from './limits.ts';

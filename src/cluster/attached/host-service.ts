@@ -2,7 +2,7 @@ import { basename, dirname, join, relative } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { parseDocument } from 'yaml';
 import { quoted } from '../../lib/advice.ts';
-import { settingOf } from './etcd-settings.ts';
+import { settingOf } from '../../etcd/settings.ts';
 import type { HostEtcd } from './host-etcd.ts';
 import type { Mount } from './limits.ts';
 

@@ -6,7 +6,7 @@ import { isOwnAddress } from '../../etcd/endpoint.ts';
 import { isSwitchedOn } from '../../etcd/is-switched-on.ts';
 import { listed, nameList } from '../../lib/listed.ts';
 import type { Session } from '../session.ts';
-import { type EtcdInvocation, settingOf } from './etcd-settings.ts';
+import { type EtcdInvocation, settingOf } from '../../etcd/settings.ts';
 import type { HostEtcd } from './host-etcd.ts';
 import { isK3s, serviceOf } from './host-service.ts';
 import { peerUrlOf } from './peer-address.ts';

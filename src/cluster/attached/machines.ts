@@ -8,7 +8,7 @@ import { DrillError } from '../../lib/errors.ts';
 import { listed } from '../../lib/listed.ts';
 import { readClusterFile } from './cluster-file.ts';
 import { findData } from './container-data.ts';
-import { type EtcdInvocation, namesIn, settingOf } from './etcd-settings.ts';
+import { type EtcdInvocation, namesIn, settingOf } from '../../etcd/settings.ts';
 import { afterScript, remarksIn } from './file-faults.ts';
 import { inspectMember } from './find-containers.ts';
 import { pidOf } from './describe-host.ts';

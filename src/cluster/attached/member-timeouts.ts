@@ -1,6 +1,6 @@
 import type { Timeouts } from '../../etcd/timeouts.ts';
 import { parseClusterSpec } from '../spec.ts';
-import { settingOf } from './etcd-settings.ts';
+import { settingOf } from '../../etcd/settings.ts';
 import type { SurveyedMember } from './survey.ts';
 
 /** The timeouts of the voters, or etcd's defaults. If they differ, `choose` decides. */

@@ -6,7 +6,7 @@ import { isGone } from '../../docker/docker-errors.ts';
 import type { Engine } from '../../docker/engine.ts';
 import { isAfterStart } from '../../etcd/diagnosis/edited.ts';
 import { messageOf } from '../../lib/errors.ts';
-import { dataFolderOf, type EtcdInvocation, settingOf } from './etcd-settings.ts';
+import { dataFolderOf, type EtcdInvocation, settingOf } from '../../etcd/settings.ts';
 import { deletedFiles, otherFolder } from './limits.ts';
 import { hasShell } from './read-process.ts';
 

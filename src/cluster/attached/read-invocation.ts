@@ -6,13 +6,8 @@ import { extract } from 'tar-stream';
 import { docker, isGone } from '../../docker/docker-errors.ts';
 import type { Engine } from '../../docker/engine.ts';
 import { DrillError, messageOf } from '../../lib/errors.ts';
-import {
-  BrokenSettings,
-  type EtcdInvocation,
-  namesEtcd,
-  parseFile,
-  settingOf,
-} from './etcd-settings.ts';
+import { type EtcdInvocation, settingOf } from '../../etcd/settings.ts';
+import { BrokenSettings, namesEtcd, parseFile } from './etcd-settings.ts';
 import { hasLostMount, lostMount } from './missing-files.ts';
 import { parseSettings } from './parse-settings.ts';
 import { readProcess } from './read-process.ts';

@@ -4,7 +4,8 @@ import { text } from 'node:stream/consumers';
 import { finished } from 'node:stream/promises';
 import type Docker from 'dockerode';
 import { quoted } from '../../lib/advice.ts';
-import { type EtcdInvocation, logFile, openFiles, printFile, settingOf } from './etcd-settings.ts';
+import { type EtcdInvocation, settingOf } from '../../etcd/settings.ts';
+import { logFile, openFiles, printFile } from './etcd-settings.ts';
 import { printFileFaults } from './file-faults.ts';
 import { changed, changedAtMs, forces, scriptsChanged } from './file-times.ts';
 

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { isAfterStart } from '../../etcd/diagnosis/edited.ts';
 import type { Machine } from '../../etcd/diagnosis/machine.ts';
 import { isSwitchedOn } from '../../etcd/is-switched-on.ts';
-import { type EtcdInvocation, settingOf } from './etcd-settings.ts';
+import { type EtcdInvocation, settingOf } from '../../etcd/settings.ts';
 import { changed, changedAtMs, forces, scriptsChanged } from './file-times.ts';
 
 /** Programs that are installed side by side have their version in the name. */

@@ -11,13 +11,11 @@ import { cluster } from '../../fixtures/cluster-state.ts';
 import { removedFlags } from '../../../src/etcd/upgrade/rules/removed-flags.ts';
 import { conflictingSettings } from '../../../src/etcd/upgrade/rules/conflicting-settings.ts';
 import { wrongTypes } from '../../../src/etcd/upgrade/rules/wrong-types.ts';
+import { type EtcdInvocation, namesIn, settingOf } from '../../../src/etcd/settings.ts';
 import {
   clientListenersOf,
-  type EtcdInvocation,
-  namesIn,
   parseFile,
   printFile,
-  settingOf,
 } from '../../../src/cluster/attached/etcd-settings.ts';
 import {
   chooseEtcd,

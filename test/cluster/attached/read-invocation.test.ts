@@ -2,7 +2,7 @@ import { Readable, type Writable } from 'node:stream';
 import type Docker from 'dockerode';
 import { pack } from 'tar-stream';
 import { expect, test } from 'vitest';
-import { dataFolderOf } from '../../../src/cluster/attached/etcd-settings.ts';
+import { dataFolderOf } from '../../../src/etcd/settings.ts';
 import {
   invocationOf,
   readInvocation,
