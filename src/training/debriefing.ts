@@ -144,12 +144,7 @@ export function headline(debriefing: Debriefing): string {
   const { fixedMs, problems = [], restarts = 0 } = debriefing;
   const lost = lostAtEnd(debriefing);
   const { allowed = 0, hasUnread } = debriefing.lost.at(-1) ?? {};
-  const data =
-    lost === undefined
-      ? 'No member can be read, so the data may be lost'
-      : lost === 0
-        ? 'No acknowledged write was lost'
-        : `${count(lost)} acknowledged writes ${hasUnread ? 'are' : 'were'} ${fateText(hasUnread)}`;
+  const data = lossText(lost, hasUnread);
   const apart = allowed === 0 ? '' : `, apart from ${count(allowed)} since the last intact backup`;
   const why = problems.length === 0 ? '' : `: ${problems.map(({ text }) => text).join('. ')}`;
   const repair = repairOf(debriefing);
@@ -171,4 +166,10 @@ export function stopped({ states, endMs }: Pick<Debriefing, 'states' | 'endMs'>)
       state === 'running' ? [] : [{ fromMs: t, toMs: changed[index + 1]?.t ?? endMs }],
     ),
   }));
+}
+
+function lossText(lost: number | undefined, hasUnread: boolean | undefined): string {
+  if (lost === undefined) return 'No member can be read, so the data may be lost';
+  if (lost === 0) return 'No acknowledged write was lost';
+  return `${count(lost)} acknowledged writes ${hasUnread ? 'are' : 'were'} ${fateText(hasUnread)}`;
 }

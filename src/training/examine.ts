@@ -1,10 +1,11 @@
-import { join } from 'node:path';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { Member } from '../cluster/member.ts';
 import type { Session } from '../cluster/session.ts';
 import { watchOwnStalls } from '../cluster/stalls.ts';
+import { trialStart } from '../cluster/trial/trial-start.ts';
 import type { Engine } from '../docker/engine.ts';
 import { patientMs } from '../etcd/admin.ts';
+import { withFlags } from '../etcd/settings.ts';
 import { retryWithin, sleep } from '../lib/wait.ts';
 import { readKeyspace } from '../run/read-keyspace.ts';
 import type { Broken } from './exercise.ts';
@@ -14,13 +15,17 @@ import {
   type ExaminedMember,
   type CheckLine,
   judge,
+  judgeTrials,
+  type NextStart,
+  type TriedMember,
   type MemberData,
   unsteady,
   withStall,
   writesAccepted,
 } from './judge.ts';
 import { leaderOf } from './leader.ts';
-import { acceptsWrite, readNextStart } from './member-settings.ts';
+import { lastStartOf, nextStartOf } from './member-files.ts';
+import { readFileProblems } from './open-files.ts';
 import { type MissingWrites, missingWrites } from './missing-writes.ts';
 import type { Traffic } from './traffic.ts';
 
@@ -34,15 +39,16 @@ export interface Patient {
   readonly engine: Engine;
   /** The trainee's container. */
   readonly shell: Session;
-  /** Has what the members print. */
-  readonly logFolder: string;
+  /** The image that copies the files of members. */
+  readonly toolbox: string;
 }
 
 const stableForMs = 10_000;
 const lookEveryMs = 500;
 const agreesWithinMs = 3000;
+const writesWithinMs = 3000;
 
-/** Examines the cluster once, and if everything works, again after watching it for 10 s. */
+/** Examines the cluster once. If everything works, it watches for 10 s, examines it again, and tries each member's next start. */
 export async function examine(
   patient: Patient,
   say: (line: string) => void,
@@ -51,7 +57,22 @@ export async function examine(
   const first = await amidStalls(async () => judge(await look(patient)));
   if (first.some(({ ok }) => !ok)) return first;
   say(`No problem so far. Watching the cluster for ${stableForMs / 1000} s …`);
-  return amidStalls(() => watch(patient, signal));
+  const second = await amidStalls(() => watch(patient, signal));
+  if (second.some(({ ok }) => !ok)) return second;
+  // Last, because the trials take processor time from the cluster.
+  const tried = patient.cluster.members.map((member) => tryNextStart(patient, member));
+  return [...second, ...judgeTrials(await Promise.all(tried))];
+}
+
+async function tryNextStart(patient: Patient, member: Member): Promise<TriedMember> {
+  const { engine, shell, toolbox } = patient;
+  const { name, image, admin } = member;
+  const had = await known(admin.status(patientMs));
+  // Its log records that a write was committed only with the next one.
+  await acceptsWrite(member);
+  const [last, next] = await Promise.all([lastStartOf(engine, member), nextStartOf(shell, name)]);
+  const data = { volumes: last.volumes, toolbox };
+  return { name, had, trial: await trialStart(engine, withFlags(next.flags), image, data) };
 }
 
 /** Marks the lines that a stall during `check` may explain. */
@@ -82,7 +103,7 @@ async function watch(patient: Patient, signal: AbortSignal): Promise<readonly Ch
 }
 
 async function look(patient: Patient): Promise<Examination> {
-  const { cluster, broken, engine, shell, logFolder } = patient;
+  const { cluster, broken } = patient;
   const leader = await leaderOf(cluster);
   const written = await tryWrites(cluster);
   const data = leader === null ? undefined : await readData(patient);
@@ -101,9 +122,7 @@ async function look(patient: Patient): Promise<Examination> {
         ({ alarm }) => alarm,
       ),
       data: data?.[index],
-      nextStart: acceptsWrites
-        ? await known(readNextStart(engine, shell, member, join(logFolder, `${name}.log`)))
-        : undefined,
+      nextStart: acceptsWrites ? await known(readNextStart(patient, member)) : undefined,
     };
   });
   return {
@@ -115,12 +134,19 @@ async function look(patient: Patient): Promise<Examination> {
   };
 }
 
+async function readNextStart({ engine, shell }: Patient, member: Member): Promise<NextStart> {
+  const now = await lastStartOf(engine, member);
+  const next = await nextStartOf(shell, member.name);
+  return { now, next, fileProblems: await readFileProblems(member, now) };
+}
+
 /** Undefined if it could not be read. */
 const known = <T>(reading: Promise<T>): Promise<T | undefined> => reading.catch(() => undefined);
 
 async function causeOf(remains: () => Promise<boolean>): Promise<Examination['cause'] & string> {
   const found = await known(remains());
-  return found === undefined ? 'unknown' : found ? 'remains' : 'gone';
+  if (found === undefined) return 'unknown';
+  return found ? 'remains' : 'gone';
 }
 
 const isDown = ({ state }: Member): boolean => ['killed', 'stopped', 'exited'].includes(state);
@@ -133,6 +159,12 @@ const tryWrites = ({ members }: Cluster) =>
       isDown: isDown(member),
     })),
   );
+
+async function acceptsWrite({ client }: Member): Promise<boolean> {
+  const put = { kind: 'put', key: 'probe', value: '' } as const;
+  const { status } = await client.perform(put, { deadlineMs: writesWithinMs, requireLeader: true });
+  return status === 'ok';
+}
 
 /** Of every member at the same moment. One that answers may be a little behind. */
 async function readData({

@@ -1,8 +1,11 @@
 import type { MemberInfo } from '../etcd/admin-answers.ts';
+import { urlsIn, withFlags } from '../etcd/settings.ts';
+import type { Trial } from '../etcd/trial.ts';
 import { listed, nameList } from '../lib/listed.ts';
 import { count, duration } from '../lib/format.ts';
 import { fateText, type MissingWrites } from './missing-writes.ts';
-import { changesAtNextStart, flagValues, type NextStart } from './next-start.ts';
+import type { Start } from './member-files.ts';
+import { untriedChanges } from './untried-changes.ts';
 import { unsafeFlags } from './unsafe-flags.ts';
 
 /** One line of `check`. */
@@ -11,7 +14,7 @@ export interface CheckLine {
   readonly text: string;
   /** A machine that stalls can cause it. */
   readonly isTiming?: true;
-  /** The machine did stall. */
+  /** It says nothing about the repair: the machine did stall, or a trial could not run. */
   readonly isDoubtful?: true;
 }
 
@@ -43,6 +46,14 @@ export interface ExaminedMember {
   /** While nothing was written. */
   readonly data: MemberData | undefined;
   readonly nextStart: NextStart | undefined;
+}
+
+/** How a member runs, and what the trainee's files say about its next start. */
+export interface NextStart {
+  readonly now: Start;
+  readonly next: Start;
+  /** What is wrong with the files that it has open; each completes `m1 …`. */
+  readonly fileProblems: readonly string[];
 }
 
 export interface MemberData {
@@ -137,16 +148,13 @@ function membersListed(members: readonly ExaminedMember[]): CheckLine {
 /** A member works through the connections that it opens itself, until it needs a snapshot. */
 function unreachable({ name, id, hosts, list, nextStart: start }: ExaminedMember): CheckLine[] {
   if (start === undefined) return [];
-  const flags = flagValues(start.now.flags);
+  const flags = withFlags(start.now.flags);
   const own = list?.find((each) => each.id === id);
   if (own === undefined)
     return list ? [late(`The entry of ${name} in the member list is unknown`)] : [];
   const isServed = (urls: readonly string[], flag: string): boolean =>
     // Without the flag, etcd listens only on localhost.
-    (flags.get(flag) ?? '')
-      .trim()
-      .split(/\s*,\s*/)
-      .some((at) => urls.some((url) => leadsTo(url, at, hosts)));
+    urlsIn(flags, flag).some((at) => urls.some((url) => leadsTo(url, at, hosts)));
   const { peerUrls, clientUrls } = own;
   return [
     ...(isServed(peerUrls, 'listen-peer-urls')
@@ -210,12 +218,12 @@ function writesKept(writes: MissingWrites | undefined): CheckLine {
   if (writes === undefined) return late('The data cannot be read');
   const { lost, partial, leased, allowed, unread, checked } = writes;
   const total = count(checked);
-  const [keys, fate] =
-    lost.length > 0
-      ? [lost, fateText(unread.length > 0)]
-      : partial.length > 0
-        ? [partial, 'missing or changed on some members']
-        : [leased, 'attached to a lease, and end with it'];
+  const fates = [
+    [lost, fateText(unread.length > 0)],
+    [partial, 'missing or changed on some members'],
+    [leased, 'attached to a lease, and end with it'],
+  ] as const;
+  const [keys = [], fate] = fates.find(([some]) => some.length > 0) ?? [];
   if (keys.length > 0)
     return bad(
       `${count(keys.length)} of ${total} acknowledged writes are ${fate}, such as ${keys[0]}`,
@@ -230,7 +238,9 @@ function writesKept(writes: MissingWrites | undefined): CheckLine {
 
 /** Exercises read the cause from the flags for the next start. */
 const mayRunOldFlags = (members: readonly ExaminedMember[]): boolean =>
-  members.some(({ nextStart: start }) => !start || changesAtNextStart(start).length > 0);
+  members.some(
+    ({ nextStart: start }) => !start || untriedChanges(start.now, start.next).length > 0,
+  );
 
 function causeGone(cause: NonNullable<Examination['cause']>): CheckLine {
   switch (cause) {
@@ -243,17 +253,37 @@ function causeGone(cause: NonNullable<Examination['cause']>): CheckLine {
   }
 }
 
+const mayBreak = 'It may break again at the next restart:';
+
 /** A member that does not work has to be started again anyway. */
-function nextStart(members: readonly ExaminedMember[]): CheckLine[] {
-  const working = members.filter(({ acceptsWrites }) => acceptsWrites);
-  if (working.length === 0) return [];
-  const mayBreak = 'It may break again at the next restart:';
-  const problems = working.flatMap(({ name, nextStart: next }) =>
-    next === undefined
-      ? [late(`${mayBreak} the next start of ${name} could not be checked`)]
-      : changesAtNextStart(next).map((change) => bad(`${mayBreak} ${name} ${change}`)),
-  );
-  return problems.length === 0 && working.flatMap(withoutFiles).length === 0
-    ? [good('Nothing found that would break at the next restart')]
-    : problems;
+const nextStart = (members: readonly ExaminedMember[]): CheckLine[] =>
+  members
+    .filter(({ acceptsWrites }) => acceptsWrites)
+    .flatMap(({ name, nextStart: start }) =>
+      start === undefined
+        ? late(`${mayBreak} the next start of ${name} could not be checked`)
+        : untriedChanges(start.now, start.next).map((change) =>
+            bad(`${mayBreak} ${name} ${change}`),
+          ),
+    );
+
+/** A start of a member from a copy of its files, and what it had before the copy. */
+export interface TriedMember {
+  readonly name: string;
+  readonly had: { readonly memberId: string; readonly revision: number } | undefined;
+  readonly trial: Trial;
+}
+
+export function judgeTrials(members: readonly TriedMember[]): CheckLine[] {
+  const problems = members.flatMap(({ name, had, trial }) => {
+    if (trial.state === 'refused')
+      return bad(`${mayBreak} ${name} does not start: ${trial.reason}`);
+    if (trial.state === 'unknown' || had === undefined) {
+      const why = trial.state === 'unknown' ? `: ${trial.reason}` : '';
+      return { ...bad(`${mayBreak} ${name} could not be tried${why}`), isDoubtful: true as const };
+    }
+    const hasData = trial.memberId === had.memberId && trial.revision >= had.revision;
+    return hasData ? [] : bad(`${mayBreak} ${name} does not find the data that it runs with`);
+  });
+  return problems.length > 0 ? problems : [good('Every member starts from a copy of its files')];
 }

@@ -6,7 +6,7 @@ import type { Session } from '../cluster/session.ts';
 import type { EtcdImage } from '../docker/engine.ts';
 import type { Answer } from './desk.ts';
 import { tailOf } from './desk.ts';
-import { settingsFor } from './member-settings.ts';
+import { nextStartOf } from './member-files.ts';
 
 const usage = [
   'member                        the state of every member',
@@ -58,7 +58,7 @@ export const memberCommand =
       say(`${member.name} runs already`);
       return 0;
     }
-    const { version, flags } = await settingsFor(shell, member.name);
+    const { version, flags } = await nextStartOf(shell, member.name);
     const image = images.find((each) => each.version === version);
     if (!image) {
       const known = images.map((each) => each.version).join(' and ');

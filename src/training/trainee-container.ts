@@ -7,8 +7,7 @@ import { type RunIdentity, labelsFor, nameOf } from '../cluster/pods/naming.ts';
 import { copyPrograms } from '../docker/copy-programs.ts';
 import { docker } from '../docker/docker-errors.ts';
 import type { Engine } from '../docker/engine.ts';
-import { settingsOf } from './member-settings.ts';
-import { volumeNames } from './member-paths.ts';
+import { lastStartOf, volumeNames } from './member-files.ts';
 
 /** Commands of the trainee's shell that the exercise answers. */
 export const askedCommands = [
@@ -107,7 +106,7 @@ export async function writeSettings(
 ): Promise<void> {
   const tar = pack();
   for (const member of members) {
-    const { flags, version } = await settingsOf(engine, member);
+    const { flags, version } = await lastStartOf(engine, member);
     const at = `members/${member.name}`;
     const note = `# The flags of etcd on ${member.name}, which knows /${at}/data as /data.`;
     tar.entry({ name: `${at}/flags` }, `${[note, ...flags].join('\n')}\n`);

@@ -187,7 +187,7 @@ async function open(
   const names = broken.names ?? {};
   calledMs = runMs();
   record.states.push(...cluster.members.map(({ name, state }) => ({ t: 0, member: name, state })));
-  const patient = { cluster, traffic, broken, calledMs, engine, shell, logFolder };
+  const patient = { cluster, traffic, broken, calledMs, engine, shell, toolbox: plan.toolbox };
   const about = { exercise, names, patient, record, nowMs };
   const page = pageOf(plan, names);
   await shell.must(`printf %s ${quoted(page)} >/etc/page`);

@@ -1,30 +1,25 @@
 import { isSwitchedOn } from '../etcd/is-switched-on.ts';
-import { flagValues } from './next-start.ts';
+import { settingOf, urlsIn, withFlags } from '../etcd/settings.ts';
 
 /** That of `writes-refused`. The orders fill it within hours. */
 export const leastQuotaBytes = 20 * 1024 ** 2;
 
 /** What a member gives up that works only because its flags switch off a protection. */
 export function unsafeFlags(name: string, words: readonly string[], hadTls: boolean): string[] {
-  const flags = flagValues(words);
-  const has = (flag: string): boolean => Boolean(flags.get(flag));
-  const isOn = (flag: string): boolean => isSwitchedOn(flags.get(flag));
-  const quota = Number(flags.get('quota-backend-bytes'));
+  const settings = withFlags(words);
+  const valueOf = (flag: string) => settingOf(settings, flag);
+  const has = (flag: string): boolean => Boolean(valueOf(flag));
+  const isOn = (flag: string): boolean => isSwitchedOn(valueOf(flag));
+  const quota = Number(valueOf('quota-backend-bytes'));
   const asksClients = has('trusted-ca-file') || isOn('client-cert-auth');
   const plain = (flag: string, danger: string): string[] =>
-    (hadTls
-      ? (flags
-          .get(flag)
-          ?.trim()
-          .split(/\s*,\s*/) ?? [])
-      : []
-    )
+    (hadTls ? urlsIn(settings, flag) : [])
       .filter((url) => /^http:\/\/(?!127\.|localhost:|\[::1\])/i.test(url))
       .map((url) => `${danger}: ${name} listens without TLS at ${url}`);
   return [
     ...plain('listen-peer-urls', 'Anybody can pose as a member'),
     ...plain('listen-client-urls', 'Anybody can read and write'),
-    ...(isSwitchedOn(flags.get('enable-grpc-gateway') ?? 'true')
+    ...(isSwitchedOn(valueOf('enable-grpc-gateway') ?? 'true')
       ? plain('listen-client-http-urls', 'Anybody can read and write')
       : []),
     quota > 0 &&

@@ -1,3 +1,4 @@
+import { posix } from 'node:path';
 import { expect, test } from 'vitest';
 import { createAuthority } from '../../src/cluster/pods/authority.ts';
 import { tlsFlags } from '../../src/cluster/tls-flags.ts';
@@ -30,6 +31,7 @@ function sceneWith(
   answerTo: (command: string) => string = nothing,
   etcdctlError = '',
   links = 2,
+  resolved = (path: string) => path,
 ) {
   const members = ['m1', 'm2', 'm3'].map((name) => ({
     name,
@@ -37,12 +39,12 @@ function sceneWith(
     kill: nothing,
     start: nothing,
   }));
-  const must = async (command: string) =>
-    command.startsWith('curl')
-      ? 'etcd_network_active_peers{Local="a",Remote="b"} 1\n'.repeat(links)
-      : command.endsWith('/flags')
-        ? flags.join('\n')
-        : answerTo(command);
+  const must = async (command: string) => {
+    if (command.startsWith('curl'))
+      return 'etcd_network_active_peers{Local="a",Remote="b"} 1\n'.repeat(links);
+    if (command.startsWith('realpath')) return resolved(/\/members[^']*/.exec(command)?.[0] ?? '');
+    return command.endsWith('/flags') ? flags.join('\n') : answerTo(command);
+  };
   const run = async (command: string) => {
     const stderr = command.startsWith('etcdctl') ? etcdctlError : '';
     const stdout = command.startsWith('cat ') ? answerTo(command) : '';
@@ -74,9 +76,9 @@ test.for<[string, boolean]>([
   ['/data/wal', false],
   ['/wal/other', true],
 ])('with a link to %j, the cause of leader-changes remains: %j', async ([target, remains]) => {
-  const scene = sceneWith(['--wal-dir=/wal/etcd'], () =>
-    ['m1', 'm2', 'm3'].map((name) => `/members/${name}/wal/etcd\t${target}\n`).join(''),
-  );
+  const resolved = (path: string) =>
+    path.endsWith('/wal/etcd') ? posix.resolve(path, '..', target) : path;
+  const scene = sceneWith(['--wal-dir=/wal/etcd'], nothing, '', 2, resolved);
   const { causeRemains } = await exerciseOf('leader-changes').break(scene);
   expect(await causeRemains?.()).toBe(remains);
 });

@@ -3,10 +3,13 @@ import {
   type Examination,
   type ExaminedMember,
   judge,
+  judgeTrials,
+  type CheckLine,
   unsteady,
   withStall,
   writesAccepted,
 } from '../../src/training/judge.ts';
+import type { Trial } from '../../src/etcd/trial.ts';
 import { unsafeFlags } from '../../src/training/unsafe-flags.ts';
 
 const listeners = [
@@ -29,7 +32,7 @@ const working = (name: string): ExaminedMember => ({
   list,
   alarms: [],
   data: { clusterId: 'c', revision: 1200, hash: 7 },
-  nextStart: { now: settings, next: settings, keepsData: true, fileProblems: [] },
+  nextStart: { now: settings, next: settings, fileProblems: [] },
 });
 const members = ['m1', 'm2', 'm3'].map(working);
 const writes = { checked: 1100, lost: [], partial: [], leased: [], allowed: 0, unread: [] };
@@ -53,7 +56,6 @@ test('a repaired cluster has no problem, and every check says what it saw', () =
     '✓ All members have the same data, at revision 1,200',
     '✓ Every acknowledged write is there: 1,100 checked',
     '✓ The cause is gone or worked around for now',
-    '✓ Nothing found that would break at the next restart',
   ]);
 });
 
@@ -74,7 +76,7 @@ test.each([
       peerUrls: url.split(','),
       clientUrls: ['http://m3:2379'],
     }),
-    nextStart: { now, next: now, keepsData: true, fileProblems: [] },
+    nextStart: { now, next: now, fileProblems: [] },
   });
   expect(found).toEqual(
     isReached ? [] : [`It will break again: no other member can connect to m3 at ${url}`],
@@ -83,9 +85,9 @@ test.each([
 
 test('without `--listen-peer-urls`, a member listens only on localhost', () => {
   const now = { ...settings, flags: listeners.slice(1) };
-  expect(
-    problemsWith({ nextStart: { now, next: now, keepsData: true, fileProblems: [] } }),
-  ).toEqual(['It will break again: no other member can connect to m3 at http://m3:2380']);
+  expect(problemsWith({ nextStart: { now, next: now, fileProblems: [] } })).toEqual([
+    'It will break again: no other member can connect to m3 at http://m3:2380',
+  ]);
 });
 
 const openToAll = 'Anybody can read and write: m3 asks clients for no certificate';
@@ -108,9 +110,7 @@ test.for([
   [['--auto-tls'], [openToAll]],
 ] as const)('certificates with %j', ([flags, expected]) => {
   const now = { ...settings, flags: [...listeners, ...flags] };
-  expect(
-    problemsWith({ nextStart: { now, next: now, keepsData: true, fileProblems: [] } }),
-  ).toEqual(expected);
+  expect(problemsWith({ nextStart: { now, next: now, fileProblems: [] } })).toEqual(expected);
 });
 
 test('a member with a new name must be reachable, too', () => {
@@ -118,7 +118,7 @@ test('a member with a new name must be reachable, too', () => {
   const peerUrls = ['http://m3:2390'];
   const found = problemsWith({
     list: list.with(2, { ...list[2]!, name: 'new', peerUrls }),
-    nextStart: { now, next: now, keepsData: true, fileProblems: [] },
+    nextStart: { now, next: now, fileProblems: [] },
   });
   expect(found).toEqual([
     'It will break again: no other member can connect to m3 at http://m3:2390',
@@ -145,7 +145,7 @@ test.each([
   const urls = { peerUrls: ['http://m3:2380'], clientUrls: [`http://${host}:2379`] };
   const found = problemsWith({
     list: list.with(2, { ...list[2]!, ...urls }),
-    nextStart: { now, next: now, keepsData: true, fileProblems: [] },
+    nextStart: { now, next: now, fileProblems: [] },
   });
   expect(found).toEqual(expected);
 });
@@ -257,8 +257,6 @@ describe('finds', () => {
       'No member answers',
       'No member tells whether there is an alarm',
     ]);
-    const texts = judge({ ...repaired, members: silent }).map(({ text }) => text);
-    expect(texts).not.toContain('Nothing found that would break at the next restart');
   });
 });
 
@@ -293,7 +291,7 @@ test.each([
   ['--quota-backend-bytes=-1', []],
 ])('judges a member that runs with %s', (flag, expected) => {
   const running = { ...settings, flags: [...listeners, flag] };
-  const nextStart = { now: running, next: running, keepsData: true, fileProblems: [] };
+  const nextStart = { now: running, next: running, fileProblems: [] };
   expect(problemsWith({ nextStart })).toEqual(expected);
 });
 
@@ -301,18 +299,14 @@ test('an upgrade that is half done is no repair', () => {
   const upgraded = { ...settings, version: '3.7.3' };
   expect(
     problemsWith({
-      nextStart: { now: upgraded, next: upgraded, keepsData: true, fileProblems: [] },
+      nextStart: { now: upgraded, next: upgraded, fileProblems: [] },
     }),
   ).toEqual(['The members run different versions of etcd: 3.6.16 and 3.7.3']);
 });
 
 test('a member that works without one of its files will break again', () => {
-  const nextStart = { now: settings, next: settings, keepsData: true, fileProblems: ['needs x'] };
+  const nextStart = { now: settings, next: settings, fileProblems: ['needs x'] };
   expect(problemsWith({ nextStart })).toEqual(['It will break again: m3 needs x']);
-  const lines = judge({ ...repaired, members: members.with(2, { ...working('m3'), nextStart }) });
-  expect(lines.map(({ text }) => text)).not.toContain(
-    'Nothing found that would break at the next restart',
-  );
 });
 
 test.for([
@@ -357,7 +351,7 @@ test('a member that is listed with the name and address of another one is found 
 
 test('the cause is not called gone while a member runs with the flags from before the repair', () => {
   const next = { ...settings, flags: [...settings.flags, '--election-timeout=10000'] };
-  const nextStart = { now: settings, next, keepsData: true, fileProblems: [] };
+  const nextStart = { now: settings, next, fileProblems: [] };
   const lines = judge({ ...repaired, members: members.with(2, { ...working('m3'), nextStart }) });
   expect(lines.filter(({ text }) => text.includes('cause'))).toEqual([]);
   expect(lines.at(-1)).toMatchObject({ ok: false, text: expect.stringContaining('m3') });
@@ -386,4 +380,27 @@ test.for<[string, Partial<ExaminedMember>, Partial<Examination>, boolean]>([
 test('one member that does not run is enough, beside one that timed out', () => {
   const refusing = [true, false].map((isDown) => ({ name: 'm', acceptsWrites: false, isDown }));
   expect(writesAccepted(refusing)).not.toHaveProperty('isTiming');
+});
+
+const had = { memberId: 'a1', revision: 1200 };
+const mayBreak = 'It may break again at the next restart: m3';
+const lacksData = { ok: false, text: `${mayBreak} does not find the data that it runs with` };
+
+test.for<[Trial, CheckLine]>([
+  [
+    { state: 'started', ...had, revision: 1201 },
+    { ok: true, text: 'Every member starts from a copy of its files' },
+  ],
+  [{ state: 'started', ...had, revision: 1199 }, lacksData],
+  [{ state: 'started', ...had, memberId: 'b2' }, lacksData],
+  [
+    { state: 'refused', reason: 'no key' },
+    { ok: false, text: `${mayBreak} does not start: no key` },
+  ],
+  [
+    { state: 'unknown', reason: 'late' },
+    { ok: false, isDoubtful: true, text: `${mayBreak} could not be tried: late` },
+  ],
+])('judges the trial %j', ([trial, line]) => {
+  expect(judgeTrials([{ name: 'm3', had, trial }])).toEqual([line]);
 });

@@ -1,5 +1,9 @@
 import { expect, test } from 'vitest';
+import { withFlags } from '../../src/etcd/settings.ts';
 import { compactsLater } from '../../src/training/exercises/writes-refused.ts';
+
+const settingsOf = (flags: object) =>
+  withFlags(Object.entries(flags).map(([name, value]) => `--${name}=${value}`));
 
 test.for([
   ['revision', '1000', true],
@@ -15,7 +19,7 @@ test.for([
   ['periodic', '525600m', false],
 ] as const)('the mode %s with a retention of %s compacts in time: %s', ([mode, kept, isInTime]) => {
   const flags = { 'auto-compaction-mode': mode, 'auto-compaction-retention': kept };
-  expect(compactsLater(new Map(Object.entries(flags)))).toBe(isInTime);
+  expect(compactsLater(settingsOf(flags))).toBe(isInTime);
 });
 
 test('without a quota, there is room for the revisions that are kept', () => {
@@ -24,5 +28,5 @@ test('without a quota, there is room for the revisions that are kept', () => {
     'auto-compaction-retention': '100',
     'quota-backend-bytes': '-1',
   };
-  expect(compactsLater(new Map(Object.entries(flags)))).toBe(true);
+  expect(compactsLater(settingsOf(flags))).toBe(true);
 });

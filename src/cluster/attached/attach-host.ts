@@ -101,7 +101,7 @@ export async function attachHost(
   let takenDownMs = Infinity;
   /** systemd may replace a process that crashes at its start before drill has seen it. */
   const crash = (): string | undefined =>
-    crashAfterStart(linesSince(takenDownMs), etcd.isStartedDirectly);
+    crashAfterStart(linesSince(takenDownMs), etcd.changes?.isDirect);
   /** Ignores lines from before etcd was last seen: they are about earlier exits. */
   const recordExit = async (sinceMs: number, endedMs: number): Promise<void> => {
     await pause(loggedWithinMs);

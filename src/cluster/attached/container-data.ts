@@ -3,10 +3,10 @@ import { docker } from '../../docker/docker-errors.ts';
 import { type Engine, labels } from '../../docker/engine.ts';
 import type { EtcdTarget } from '../../etcd/client.ts';
 import type { Machine } from '../../etcd/diagnosis/machine.ts';
-import { dataFolderOf, type EtcdInvocation, settingOf } from '../../etcd/settings.ts';
+import { dataFolderOf, type EtcdInvocation, logFolderOf } from '../../etcd/settings.ts';
 import type { Place } from './identify-members.ts';
 import { deletedFiles, whyEmptied } from './limits.ts';
-import { remarksIn, whyCannotStart } from './file-faults.ts';
+import { type Remarks, remarksOn, whyCannotStart } from './data-files.ts';
 import { whyElsewhere, whyMissing } from './missing-files.ts';
 import { readRealPaths } from './read-process.ts';
 
@@ -17,42 +17,52 @@ export async function findData(
   invocation: EtcdInvocation,
   members: readonly Pick<Place, 'container'>[],
   target: EtcdTarget,
-): Promise<Pick<Machine, 'lost' | 'hasNoVolume' | 'hidesFiles' | 'lacksSpareLog' | 'doubt'>> {
+): Promise<Pick<Machine, 'lost' | 'hasNoVolume'> & Remarks> {
   const what = `inspect the volumes of ${info.Name.slice(1)}`;
-  const unheld = await docker(engine, what, () => unheldVolumes(engine, info, members));
   const mounts = [
     ...Object.keys(info.HostConfig.Tmpfs ?? {}),
     ...info.Mounts.map(({ Destination }) => Destination),
   ];
-  const folder = dataFolderOf(invocation);
   // Without a shell, only the flags tell where the data is.
   const real = await readRealPaths(engine.docker.getContainer(info.Id), invocation, mounts).catch(
     () => undefined,
   );
-  if (real?.lostLog) return { lost: deletedFiles };
-  if (real?.faults.includes('moved') && !invocation.isGuess)
-    return { lost: whyElsewhere(info, invocation) };
-  const log = settingOf(invocation, 'wal-dir') || `${folder}/member/wal`;
-  // `wal` and `snap` can be mounted separately.
-  const folders = [folder, log, `${folder}/member/snap`];
-  const lost =
-    whyEmptied(info, folders, unheld) ??
-    (real && whyEmptied(info, real.folders, unheld, real.links)) ??
-    (real ? undefined : await whyMissing(engine, info, invocation));
+  const unheld = await docker(engine, what, () => unheldVolumes(engine, info, members));
+  const lost = real
+    ? whyOpenFilesGo(info, invocation, real, unheld)
+    : (whyEmptied(info, foldersOf(invocation), unheld) ??
+      (await whyMissing(engine, info, invocation)));
   if (lost !== undefined) return { lost };
   const removed = 'in no named volume, so `docker run --rm` deletes it when the container stops';
   const volumes = await docker(engine, what, () => anonymousVolumes(engine, info));
   const own = { lost: removed, volumes };
-  const outside = whyEmptied(info, real?.folders ?? folders, [], real?.links, own);
-  const why = real && (await whyCannotStart(real.faults, target));
-  const files = real
-    ? { ...remarksIn(real.faults), ...(why && { lost: why }) }
-    : { hidesFiles: true };
+  const outside = whyEmptied(info, real?.folders ?? foldersOf(invocation), [], real?.links, own);
+  const why = real && (await whyCannotStart(real.files, target));
+  const files = { ...remarksOn(real?.files), ...(why && { lost: why }) };
   if (outside === undefined) return files;
   const isKnown = real !== undefined || !invocation.isGuess;
   return info.HostConfig.AutoRemove && isKnown
     ? { lost: outside }
     : { ...files, hasNoVolume: true };
+}
+
+function whyOpenFilesGo(
+  info: Docker.ContainerInspectInfo,
+  invocation: EtcdInvocation,
+  { files, folders, links }: NonNullable<Awaited<ReturnType<typeof readRealPaths>>>,
+  unheld: readonly string[],
+): string | undefined {
+  if (files.deleted.length > 0) return deletedFiles;
+  if (files.place === 'other' && !invocation.isGuess) return whyElsewhere(info, invocation);
+  return (
+    whyEmptied(info, foldersOf(invocation), unheld) ?? whyEmptied(info, folders, unheld, links)
+  );
+}
+
+/** `wal` and `snap` can be mounted separately. */
+function foldersOf(invocation: EtcdInvocation): string[] {
+  const folder = dataFolderOf(invocation);
+  return [folder, logFolderOf(invocation), `${folder}/member/snap`];
 }
 
 /** The volumes that a container neither names nor takes from another one. */

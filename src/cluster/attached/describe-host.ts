@@ -2,8 +2,7 @@ import { quoted } from '../../lib/advice.ts';
 import { logFile, openFiles } from './etcd-settings.ts';
 import { boundUnitsOf, findKubelet, podFolders } from './host-service.ts';
 import { hostPrograms } from './limits.ts';
-import { replacedProgram } from './replaced-program.ts';
-import { etcdNames, printUnitStart } from './unit-start.ts';
+import { etcdNames, replacedProgram } from './replaced-program.ts';
 
 const findProcesses = `pgrep -x '${etcdNames}|k3s-server' 2>/dev/null`;
 
@@ -65,9 +64,9 @@ for pid in $(${findProcesses}); do
     ! stat -fc %T "/proc/$pid/root$data" "/proc/$pid/root$data/member/snap" "/proc/$pid/root\${wal:-$data}" 2>/dev/null | grep -qx tmpfs || systemctl show -p TemporaryFileSystem "$unit" | sed 's/^/property /'
     ${printMovedSource}
     bound_units "$unit" | sed 's/^/bound /'
-    ${printUnitStart}
+    systemctl show -p NeedDaemonReload "$unit" | sed -n 's/^NeedDaemonReload=yes$/unloaded edit/p'
   elif [ "$(systemctl show -p MainPID "$unit" 2>/dev/null)" = MainPID=$pid ]; then
-    systemctl show -p CanStart "$unit" | sed -n 's/^CanStart=no$/next other/p'
+    systemctl show -p CanStart "$unit" | sed -n 's/^CanStart=no$/unloaded removal/p'
   fi
   # In LXC, the age may be 0, or over a century.
   ps -o etimes= -p $pid 2>/dev/null | { ! read -r age || [ "$age" -eq 0 ] || [ "$age" -gt 1000000000 ] || echo "started $(($(date +%s) - age))"; }

@@ -4,12 +4,12 @@ import { type EtcdInvocation, urlsIn } from '../../etcd/settings.ts';
 import { quoted } from '../../lib/advice.ts';
 import { DrillError } from '../../lib/errors.ts';
 import type { Listener } from '../fault.ts';
-import { changed, changedAtMs } from './file-times.ts';
 import { parseSettings } from './parse-settings.ts';
+import { latestMs, printChanged } from './start-files.ts';
 
 /** Prints a configuration file for `parseFile`, after a line with its times. Not every container has `stat`. */
 export const printFile = (path: string): string =>
-  `[ ! -p ${quoted(path)} ] && { ${changed}; echo $(changed ${quoted(path)} 2>/dev/null)
+  `[ ! -p ${quoted(path)} ] && { echo $(${printChanged(quoted(path))})
 cat ${quoted(path)}; }`;
 
 /** Prints the paths of the open files in a folder of /proc. The `readlink` of BusyBox takes only one link. */
@@ -18,7 +18,7 @@ export const openFiles = (folder: string): string =>
 
 export function parseFile(printed: string): Pick<EtcdInvocation, 'file' | 'fileChangedAtMs'> {
   const [, times = '', text = ''] = /^([^\n]*)\n(.*)$/s.exec(printed) ?? [];
-  const fileChangedAtMs = changedAtMs(times);
+  const fileChangedAtMs = latestMs(times);
   const file = parseSettings(text);
   return { file, ...(fileChangedAtMs && { fileChangedAtMs }) };
 }

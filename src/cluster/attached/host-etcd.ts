@@ -2,7 +2,6 @@ import { isAfterStart } from '../../etcd/diagnosis/edited.ts';
 import { posix } from 'node:path';
 import type { MemberInfo } from '../../etcd/admin-answers.ts';
 import type { EtcdTarget } from '../../etcd/client.ts';
-import type { Machine } from '../../etcd/diagnosis/machine.ts';
 import { endpointOf, isLoopback, isOwnAddress, isWildcard } from '../../etcd/endpoint.ts';
 import { quoted } from '../../lib/advice.ts';
 import { DrillError, explained } from '../../lib/errors.ts';
@@ -11,10 +10,17 @@ import type { Session } from '../session.ts';
 import { describeHost } from './describe-host.ts';
 import { type EtcdInvocation, settingOf, urlsIn } from '../../etcd/settings.ts';
 import { BrokenSettings, parseFile, printFile } from './etcd-settings.ts';
-import { printFileFaults, whyCannotStart } from './file-faults.ts';
-import { isK3s, manifestsOf, mountsOfPod, mountsOfUnit } from './host-service.ts';
+import {
+  type DataFiles,
+  dataFilesIn,
+  isFull,
+  printDataFiles,
+  whyCannotStart,
+} from './data-files.ts';
+import { isK3s, type Manifest, manifestsOf, mountsOfPod, mountsOfUnit } from './host-service.ts';
 import { deletedFiles, orphaned, otherFolder, whyDataIsLost } from './limits.ts';
-import { mayStartOtherwise, nextInvocationOf, unitStartOf } from './unit-start.ts';
+import { type TaggedLines, taggedLines } from './tagged-lines.ts';
+import { readUnitChanges, type UnitChanges } from './unit-changes.ts';
 
 /** An etcd process on a host, and what the host offers. */
 export interface HostEtcd {
@@ -28,24 +34,19 @@ export interface HostEtcd {
   readonly folder: string;
   /** The systemd unit that runs it. */
   readonly unit?: string;
-  readonly starts?: Pick<Machine, 'startedAtMs' | 'nextStart' | 'unitChangedAtMs'>;
-  /** Its unit runs etcd, and no script. */
-  readonly isStartedDirectly?: true;
-  /** Its unit has an `ExecStartPre`, or else a `StateDirectory` or `LogsDirectory` that systemd will repair. */
-  readonly prepares?: 'anything' | 'folders';
+  readonly startedAtMs?: number;
+  readonly changes?: UnitChanges;
   /** Running units that systemd stops whenever this one stops: by `BindsTo=`, and whatever stops with those. */
   readonly boundUnits?: readonly string[];
   /** The manifests of its static pod; usually one or none. */
   readonly manifests: readonly string[];
   readonly invocation: EtcdInvocation;
-  /** What its unit would start now. */
-  readonly nextInvocation?: EtcdInvocation;
   /** Its program, if another one has been installed there since its start. */
   readonly replaced?: string;
   /** Why it would not come back from a restart. */
   readonly lost?: string;
-  /** What `printFileFaults` printed. */
-  readonly fileFaults?: string;
+  /** Absent in k3s, whose files drill does not check. */
+  readonly files?: DataFiles;
   /** Whether the host runs another process of this name, such as `etcd gateway`. */
   readonly hasNamesake: boolean;
   /** Programs that faults need and the host lacks. */
@@ -55,7 +56,7 @@ export interface HostEtcd {
 /** Finds every etcd of a host: in systemd units, in static pods, and in k3s. */
 export async function findHostEtcds(session: Session, host: string): Promise<HostEtcd[]> {
   const lines = (await session.must(describeHost)).split('\n').filter(Boolean);
-  const missing = lines.flatMap((line) => /^missing (.*)/.exec(line)?.[1] ?? []);
+  const missing = taggedLines(lines)('missing');
   if (missing.includes('pgrep'))
     throw new DrillError(
       `${host} has no \`pgrep\`, which drill needs to find etcd. Install procps there, or use \`--endpoints\`.`,
@@ -72,92 +73,109 @@ export async function findHostEtcds(session: Session, host: string): Promise<Hos
       `The etcd on ${host} has a network of its own, as in a container. Run \`drill attach compose:PROJECT\` or \`--label\` on that host.`,
     );
   const manifests = await Promise.all(
-    lines
-      .flatMap((line) => /^manifest (.*)/.exec(line)?.[1] ?? [])
-      .map(async (name) => ({ name, text: await session.must(`cat ${quoted(name)}`) })),
+    taggedLines(lines)('manifest').map(async (name) => ({
+      name,
+      text: await session.must(`cat ${quoted(name)}`),
+    })),
   );
+  const place = { session, host, manifests, hasKubelet: !lines.includes('no kubelet') };
   return Promise.all(
     own.map(async (process) => {
-      const [processName = '', [folder = ''], [unit]] = [
-        process('process')[0],
-        process('folder'),
-        process('unit'),
-      ];
-      const [[replaced], [startedAt]] = [process('replaced'), process('started')];
-      const started = {
-        command: process('word'),
-        environment: process('variable'),
-        isLiteral: true,
-      } as const;
-      const fileOf = async (
-        given: EtcdInvocation,
-        cwd = 'cwd',
-      ): Promise<Partial<EtcdInvocation>> => {
-        // k3s writes the settings of its etcd to this file.
-        const path = isK3s({ processName }) ? `${folder}/config` : settingOf(given, 'config-file');
-        if (!path) return {};
-        // Resolved as the process would: from its working directory, and inside its container.
-        const from = `/proc/${process('pid')[0]}/${path.startsWith('/') ? 'root' : `${cwd}/`}`;
-        return await readSettings(session, host, from, path);
-      };
-      const file = await fileOf(started);
-      const starts = {
-        ...(startedAt && { startedAtMs: 1000 * Number(startedAt) }),
-        ...unitStartOf(process, started),
-      };
-      const next = nextInvocationOf(process);
-      const [nextCwd] = process('enters').map((path) => `root${path}`);
-      // A script may write the next file only then. The survey warns of every changed unit.
-      const nextFile = mayStartOtherwise(starts)
-        ? await fileOf(next, nextCwd).catch(() => ({}))
-        : file;
-      const isStartedDirectly = process('starts').length > 0;
-      const invocation = { ...started, ...file };
-      // The working directory of the process follows a move, unlike that of its unit.
-      const base = isStartedDirectly ? nextCwd : undefined;
-      const printFaults = printFileFaults(`/proc/${process('pid')[0]}`, invocation, base, nextCwd);
-      const fileFaults = isK3s({ processName }) ? '' : await session.must(printFaults);
-      const isGone = process('deleted').length > 0 || fileFaults.includes('moved');
-      const pods = manifestsOf(manifests, started.command);
-      const isEdited =
-        process('deleted').length === 0 && isAfterStart(file.fileChangedAtMs, starts.startedAtMs);
-      const lost = isGone
-        ? isEdited
-          ? otherFolder
-          : deletedFiles
-        : whyDataIsLost(
-            [folder, ...process('wal'), ...process('database')],
-            unit === undefined
-              ? pods.flatMap(({ text }) => mountsOfPod(text, started.command))
-              : mountsOfUnit(process('property')),
-          );
-      return {
-        processName,
-        pid: Number(process('pid')[0]),
-        cwd: process('cwd')[0] || '/',
-        folder,
-        ...(unit !== undefined && { unit, boundUnits: process('bound') }),
-        starts,
-        ...(isStartedDirectly && { isStartedDirectly }),
-        ...(process('makes').length > 0 && { prepares: 'folders' as const }),
-        ...(process('prepares').length > 0 && { prepares: 'anything' as const }),
-        manifests: pods.map(({ name }) => name),
-        ...(unit === undefined &&
-          pods.length > 0 &&
-          lines.includes('no kubelet') && { lost: orphaned }),
-        ...(lost !== undefined && { lost }),
-        ...(fileFaults.trim() !== '' && { fileFaults }),
-        invocation,
-        ...(unit !== undefined && { nextInvocation: { ...next, ...nextFile } }),
-        ...(replaced !== undefined && { replaced }),
-        hasNamesake: processes.filter((each) => each('process')[0] === processName).length > 1,
-        missing,
-      };
+      const etcd = await readEtcd(process, place);
+      const namesakes = processes.filter((each) => each('process')[0] === etcd.processName);
+      return { ...etcd, hasNamesake: namesakes.length > 1, missing };
     }),
   );
 }
 
-async function readSettings(session: Session, host: string, from: string, path: string) {
+interface Host {
+  readonly session: Session;
+  readonly host: string;
+  readonly manifests: readonly Manifest[];
+  readonly hasKubelet: boolean;
+}
+
+type Process = Omit<HostEtcd, 'hasNamesake' | 'missing'>;
+
+async function readEtcd(process: TaggedLines, place: Host): Promise<Process> {
+  const [[processName = ''], [folder = ''], [unit], [replaced], [startedAt]] = [
+    process('process'),
+    process('folder'),
+    process('unit'),
+    process('replaced'),
+    process('started'),
+  ];
+  const pid = Number(process('pid')[0]);
+  const started = {
+    command: process('word'),
+    environment: process('variable'),
+    isLiteral: true,
+  } as const;
+  const isEmbedded = isK3s({ processName });
+  // k3s writes the settings of its etcd to this file.
+  const path = isEmbedded ? `${folder}/config` : settingOf(started, 'config-file');
+  const invocation = { ...started, ...(path && (await readSettings(place, pid, path))) };
+  const print = printDataFiles(`/proc/${pid}`, invocation);
+  const pods = manifestsOf(place.manifests, started.command);
+  const etcd = {
+    processName,
+    pid,
+    cwd: process('cwd')[0] || '/',
+    folder,
+    manifests: pods.map(({ name }) => name),
+    invocation,
+    ...(startedAt && { startedAtMs: 1000 * Number(startedAt) }),
+    ...(unit !== undefined && { unit, boundUnits: process('bound') }),
+    ...(replaced !== undefined && { replaced }),
+    ...(!isEmbedded && { files: dataFilesIn(await place.session.must(print)) }),
+  };
+  const isOrphan = unit === undefined && pods.length > 0 && !place.hasKubelet;
+  const lost = whyLost(etcd, process, pods) ?? (isOrphan ? orphaned : undefined);
+  return { ...etcd, ...(lost && { lost }), ...(await changesOf(etcd, process, place)) };
+}
+
+function whyLost(etcd: Process, process: TaggedLines, pods: readonly Manifest[]) {
+  const { folder, unit, invocation, files, startedAtMs } = etcd;
+  if (process('deleted').length > 0) return deletedFiles;
+  if (files?.place === 'other')
+    return isAfterStart(invocation.fileChangedAtMs, startedAtMs) ? otherFolder : deletedFiles;
+  const mounts =
+    unit === undefined
+      ? pods.flatMap(({ text }) => mountsOfPod(text, invocation.command))
+      : mountsOfUnit(process('property'));
+  return whyDataIsLost([folder, ...process('wal'), ...process('database')], mounts);
+}
+
+async function changesOf(
+  { unit, pid = 0, invocation, startedAtMs }: Process,
+  process: TaggedLines,
+  place: Host,
+): Promise<Pick<Process, 'changes' | 'replaced'>> {
+  const isUnloaded = process('unloaded').length > 0;
+  if (unit === undefined) return isUnloaded ? { changes: { isDirect: false, isEdited: true } } : {};
+  const withFile = async (next: EtcdInvocation, workingFolder: string) => {
+    const path = settingOf(next, 'config-file');
+    if (!path) return next;
+    // A script may write the file only at the start.
+    const file = await readSettings(place, pid, posix.resolve(workingFolder, path)).catch(
+      () => ({}),
+    );
+    return { ...next, ...file };
+  };
+  const running = { invocation, startedAtMs, withFile };
+  const changes = await readUnitChanges(unit, running, (script) => place.session.must(script));
+  if (!isUnloaded) return { changes };
+  // systemd forgets a stopped unit that is not enabled, so it starts from the files even without a reload.
+  const isOther = changes.program !== undefined && changes.program !== invocation.command[0];
+  return {
+    changes: { ...changes, isEdited: true },
+    ...(isOther && { replaced: `the program in ${unit}` }),
+  };
+}
+
+async function readSettings({ session, host }: Host, pid: number, path: string) {
+  // Resolved as the process would: from its working directory, and inside its container.
+  const from = `/proc/${pid}/${path.startsWith('/') ? 'root' : 'cwd/'}`;
   const isPipe = async () => (await session.run(`[ -p ${quoted(from + path)} ]`)).code === 0;
   if (/^\/(?:dev|proc\/self)\/(?:stdin$|fd\/)/.test(path) || (await isPipe()))
     throw new DrillError(
@@ -181,20 +199,16 @@ export async function readHostEtcd(
 ): Promise<HostEtcd> {
   const etcd = etcdOf(info, await findHostEtcds(session, host), host);
   // A full disk may be what stopped the kubelet.
-  const isExplained = etcd.lost === orphaned && etcd.fileFaults?.includes('full');
-  if (etcd.lost !== undefined && !isExplained) return etcd;
-  const lost = await whyCannotStart(etcd.fileFaults ?? '', target);
+  const isExplained = etcd.lost === orphaned && etcd.files && isFull(etcd.files);
+  if (etcd.files === undefined || (etcd.lost !== undefined && !isExplained)) return etcd;
+  const lost = await whyCannotStart(etcd.files, target);
   return { ...etcd, ...(lost !== undefined && { lost }) };
 }
 
 /** A function for each process, which returns its lines of one kind. */
-function processesIn(lines: readonly string[]): ((kind: string) => string[])[] {
+function processesIn(lines: readonly string[]): TaggedLines[] {
   const starts = lines.flatMap((line, index) => (line.startsWith('process ') ? [index] : []));
-  return starts.map((start, index) => {
-    const own = lines.slice(start, starts[index + 1]);
-    return (kind) =>
-      own.flatMap((line) => (line.startsWith(`${kind} `) ? [line.slice(kind.length + 1)] : []));
-  });
+  return starts.map((start, index) => taggedLines(lines.slice(start, starts[index + 1])));
 }
 
 /** The etcd of a host that `which` names by its unit or client port; needed if there are several. */
@@ -236,7 +250,7 @@ export function etcdOf(
   if (only !== undefined && another === undefined) return only;
   // k3s writes that file after its own start.
   const isEdited = (etcd: HostEtcd) =>
-    !isK3s(etcd) && isAfterStart(etcd.invocation.fileChangedAtMs, etcd.starts?.startedAtMs);
+    !isK3s(etcd) && isAfterStart(etcd.invocation.fileChangedAtMs, etcd.startedAtMs);
   if (found.some(isEdited)) throw new DrillError(editedIdentity(name, host));
   const names = found.map(({ invocation }) => settingOf(invocation, 'name') ?? 'default');
   throw new DrillError(

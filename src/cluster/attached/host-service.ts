@@ -120,7 +120,7 @@ const containersWith = (pod: Pod | null, [, ...words]: readonly string[]) =>
     isDeepStrictEqual([...command, ...args].slice(1).map(String), words),
   );
 
-interface Manifest {
+export interface Manifest {
   readonly name: string;
   readonly text: string;
 }

@@ -84,10 +84,10 @@ function hostsOf(info: MemberInfo): string[] {
 }
 
 /** What the settings of a member rule out in a cluster of this size. */
-export function lacksOfSettings(now: EtcdInvocation, size: number, next = now): Lacks {
-  const isForced = (each: EtcdInvocation) => isSwitchedOn(settingOf(each, 'force-new-cluster'));
-  if (size === 1 || ![now, next].some(isForced)) return {};
-  const why = isForced(now)
+export function lacksOfSettings(now: EtcdInvocation, size: number, isForcedNext = false): Lacks {
+  const isForced = isSwitchedOn(settingOf(now, 'force-new-cluster'));
+  if (size === 1 || !(isForced || isForcedNext)) return {};
+  const why = isForced
     ? 'it runs with `--force-new-cluster`, so a restart would split the cluster. Start it without that setting first'
     : 'its next start has `--force-new-cluster`, so a restart would split the cluster. Remove that setting first';
   return { stop: why, start: why };

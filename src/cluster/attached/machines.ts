@@ -9,7 +9,7 @@ import { listed } from '../../lib/listed.ts';
 import { readClusterFile } from './cluster-file.ts';
 import { findData } from './container-data.ts';
 import { type EtcdInvocation, namesIn, settingOf } from '../../etcd/settings.ts';
-import { afterScript, remarksIn } from './file-faults.ts';
+import { remarksOn } from './data-files.ts';
 import { inspectMember } from './find-containers.ts';
 import { pidOf } from './describe-host.ts';
 import { editedIdentity, type HostEtcd, readHostEtcd } from './host-etcd.ts';
@@ -18,9 +18,8 @@ import { urlFlags } from '../../etcd/diagnosis/read-command-line.ts';
 import type { Place } from './identify-members.ts';
 import { readRancher } from './rancher.ts';
 import { invocationOf, readInvocation, unlessBroken } from './read-invocation.ts';
-import { readScriptTimes } from './read-process.ts';
+import { readStartFiles } from './read-process.ts';
 import { openHostShell } from './ssh.ts';
-import { isSurelyForced, mayStartOtherwise } from './unit-start.ts';
 
 /** Settings that rules read. No others are kept: they may contain secrets. */
 const read = [
@@ -134,18 +133,17 @@ export async function machineOf(
     );
   // A member without a leader cannot publish a new address. An edited file only shows the next start.
   if (differences.length > 0 && !isEdited) return undefined;
-  // Without a shell there is no script. The result says in any case that the next start is not known.
-  const scripts = await readScriptTimes(
+  const scripts = await readStartFiles(
     engine.docker.getContainer(container),
     invocationOf(inspected).command,
-  ).catch(() => undefined);
+  );
   const data = await findData(engine, inspected, invocation, [{ container }], target);
   return {
-    ...(scripts?.writtenAtMs && { unitChangedAtMs: scripts.writtenAtMs }),
+    ...(scripts?.changedAtMs && { unitChangedAtMs: scripts.changedAtMs }),
     hasOwnNetwork: inspected.HostConfig.NetworkMode !== 'host',
     startedAtMs,
     ...factsOf(invocation),
-    ...afterScript(data, invocationOf(inspected).isLiteral ? 'nothing' : 'anything'),
+    ...data,
     async readCpu() {
       const stats = await engine.docker
         .getContainer(container)
@@ -180,21 +178,19 @@ async function onHost(host: string, info: MemberInfo, target: Place['target']): 
   const session = await openHostShell(host);
   try {
     const etcd = await readHostEtcd(session, host, info, target);
-    const data = {
-      ...(etcd.lost !== undefined && { lost: etcd.lost }),
-      ...remarksIn(etcd.fileFaults),
-    };
+    const { lost, startedAtMs, changes } = etcd;
     return {
       host,
       ...factsOf(etcd.invocation),
-      ...etcd.starts,
+      ...(startedAtMs && { startedAtMs }),
+      ...(changes?.isEdited && { nextStart: 'other' }),
       // In a shell command that has not changed, the flag has a condition.
-      ...(mayStartOtherwise(etcd.starts) &&
-        isSurelyForced(etcd.nextInvocation) && { isForcedNext: true }),
-      ...afterScript(data, etcd.isStartedDirectly ? (etcd.prepares ?? 'nothing') : 'anything'),
+      ...(changes?.isEdited && changes.forcedBy === 'unit' && { isForcedNext: true }),
+      ...(lost !== undefined && { lost }),
+      ...remarksOn(etcd.files),
       ...(await joiningOf(etcd, info, (script) => session.must(script))),
       // The flags of k3s are not for its etcd, whose file it writes after its own start.
-      ...(isK3s(etcd) && { flags: [], fileChangedAtMs: 0, hidesFiles: true }),
+      ...(isK3s(etcd) && { flags: [], fileChangedAtMs: 0 }),
       readCpu: async () => periodsIn((await session.run(cpuStatOf(pidOf(etcd)))).stdout),
       [Symbol.asyncDispose]: () => session[Symbol.asyncDispose](),
     };

@@ -6,7 +6,7 @@ import { isGone } from '../../docker/docker-errors.ts';
 import type { Engine } from '../../docker/engine.ts';
 import { isAfterStart } from '../../etcd/diagnosis/edited.ts';
 import { messageOf } from '../../lib/errors.ts';
-import { dataFolderOf, type EtcdInvocation, settingOf } from '../../etcd/settings.ts';
+import { dataFolderOf, type EtcdInvocation, logFolderOf } from '../../etcd/settings.ts';
 import { deletedFiles, otherFolder } from './limits.ts';
 import { hasShell } from './read-process.ts';
 
@@ -48,11 +48,10 @@ export async function whyMissing(
     return whyElsewhere(info, invocation);
   };
   const member = `${dataFolderOf(invocation)}/member`;
-  const log = settingOf(invocation, 'wal-dir') || `${member}/wal`;
   return (
     (await whyLacks(`${member}/snap/db`, (path) =>
       container.infoArchive({ path }).then(() => false),
-    )) ?? whyLacks(log, (path) => lacksLog(container, path))
+    )) ?? whyLacks(logFolderOf(invocation), (path) => lacksLog(container, path))
   );
 }
 

@@ -1,5 +1,6 @@
 import { flagValue } from '../../etcd/flag-value.ts';
 import { quoted } from '../../lib/advice.ts';
+import { readUnit, type Run } from './systemd-unit.ts';
 
 export type Rancher = 'k3s' | 'rke2';
 
@@ -34,23 +35,6 @@ export const joins = (program: Rancher, config?: string): string =>
     `    exit (url ~ /^[$]/ ? of[substr(url, 2)] : url) !~ /^https?:/ }'`,
   ].join('\n');
 
-/** Splits at spaces outside of quotes, as systemd does. */
-const wordsOf = (text: string): string[] =>
-  (text.match(/(?:"[^"]*"|'[^']*'|\S)+/g) ?? []).map((word) =>
-    word.replaceAll(/"([^"]*)"|'([^']*)'/g, '$1$2'),
-  );
-
-/** The values of a directive in a unit and its drop-ins. An empty value discards those before it. */
-function directive(unit: string, name: string): string[] {
-  const values = [
-    ...unit
-      .replaceAll(/^\s*[#;].*\n?/gm, (comment) => (/^\s*\n/.test(comment) ? '\n' : ''))
-      .replaceAll(/\\(\n|$)/g, ' ')
-      .matchAll(new RegExp(String.raw`^[ \t]*${name} *=(.*)`, 'gm')),
-  ].map(([, value = '']) => value.trim());
-  return values.slice(values.lastIndexOf('') + 1);
-}
-
 /** What a host says about its server of k3s or RKE2. */
 interface RancherServer {
   /** Of its member. */
@@ -65,30 +49,11 @@ interface RancherServer {
 }
 
 /** Reads the unit, its variables and the configuration files. Flags override files, and the last file wins. */
-export async function readRancher(
-  program: Rancher,
-  run: (script: string) => Promise<string>,
-): Promise<RancherServer> {
+export async function readRancher(program: Rancher, run: Run): Promise<RancherServer> {
   const { server } = services[program];
   const each = (files: string): Promise<string> =>
     run(`for file in ${files}; do [ ! -f "$file" ] || { cat "$file"; printf '\\n---\\n'; }; done`);
-  const unit = await run(`systemctl cat ${server} 2>/dev/null || true`);
-  const files = directive(unit, 'EnvironmentFile').map((file) =>
-    quoted(file.replace(/^-/, '').replace('%N', server)),
-  );
-  const variables = new Map(
-    [
-      ...directive(unit, 'Environment').flatMap(wordsOf),
-      ...(await each(files.join(' '))).split('\n'),
-    ]
-      .map((line) => /^\s*(\w+)=(["']?)(.*)\2\s*$/.exec(line) ?? [])
-      .map(([, name, , value]) => [name, value]),
-  );
-  const start = (directive(unit, 'ExecStart').at(-1) ?? '').replaceAll(
-    /\$\{?(\w+)\}?/g,
-    (_, name: string) => variables.get(name) ?? '',
-  );
-  const words = wordsOf(start);
+  const { command: words, variables } = await readUnit(server, run);
   const variable = (name: string) => variables.get(`${program.toUpperCase()}_${name}`) || undefined;
   // Unlike other variables, this one overrides its flag.
   const config =
@@ -113,7 +78,7 @@ export async function readRancher(
     'drill cannot read its data-dir':
       !folder.startsWith('/') || (!given && /data-dir/.test(active)),
     'etcd-arg moves a folder of etcd':
-      /wal-dir=|etcd-arg\W+data-dir=/.test(start) || /(data|wal)-dir=/.test(active),
+      /wal-dir=|etcd-arg\W+data-dir=/.test(words.join(' ')) || /(data|wal)-dir=/.test(active),
   };
   const doubt = Object.keys(doubts).find((reason) => doubts[reason]);
   const [name, joining] = (

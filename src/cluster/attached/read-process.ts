@@ -6,8 +6,8 @@ import type Docker from 'dockerode';
 import { quoted } from '../../lib/advice.ts';
 import { type EtcdInvocation, settingOf } from '../../etcd/settings.ts';
 import { logFile, openFiles, printFile } from './etcd-settings.ts';
-import { printFileFaults } from './file-faults.ts';
-import { changed, changedAtMs, forces, scriptsChanged } from './file-times.ts';
+import { dataFilesIn, printDataFiles } from './data-files.ts';
+import { printStartFiles, type StartFiles, startFilesIn } from './start-files.ts';
 
 /** Prints the id and the owner of each etcd process. */
 const findEtcds = `for each in /proc/[0-9]*; do
@@ -48,8 +48,7 @@ export async function readRealPaths(
       ...files.flatMap((file) => /^(.*)\/member\/snap\/db/.exec(file)?.[1] ?? []),
       ...files.map((file) => posix.dirname(file)),
     ],
-    lostLog: files.some((file) => file.endsWith('.wal (deleted)')),
-    faults: await run(printFileFaults('.', invocation)),
+    files: dataFilesIn(await run(printDataFiles('.', invocation))),
     links: new Map(paths.map((path, index) => [path, lines[index] || path])),
   };
 }
@@ -71,20 +70,12 @@ export async function readProcess(
   return { started, printed: await run(print).catch(() => undefined) };
 }
 
-/**
- * When a script in the command of a container was last written: any, and one that forces a new cluster. Throws if it has
- * no shell.
- */
-export async function readScriptTimes(
+/** The scripts in the command of a container. Undefined if it has no shell, and so no script. */
+export const readStartFiles = (
   container: Docker.Container,
   command: readonly string[],
-): Promise<{ writtenAtMs?: number | undefined; forcedAtMs?: number | undefined }> {
-  const script = `${changed}; ${scriptsChanged}; ${forces}
-pid=$$; words=${quoted(command.join(' '))}
-scripts_changed "$words"; echo ,; scripts_in "$words" | forces`;
-  const [writtenAtMs, forcedAtMs] = (await outputOf(container, script)).split(',').map(changedAtMs);
-  return { writtenAtMs, forcedAtMs };
-}
+): Promise<StartFiles | undefined> =>
+  outputOf(container, printStartFiles(command)).then(startFilesIn, () => undefined);
 
 /** A shell without the usual programs does not count. */
 export const hasShell = (container: Docker.Container): Promise<boolean> =>

@@ -1,4 +1,7 @@
-import { etcdNames, findUnitFiles } from './unit-start.ts';
+/** Programs that are installed side by side have their version in the name. */
+export const etcdNames = 'etcd(-v?[0-9][-.0-9A-Za-z_]*)?';
+
+export const isEtcdProgram = (path: string): boolean => new RegExp(`(^|/)${etcdNames}$`).test(path);
 
 /** Prints what leads to another program than the process `$pid` runs: the name by which it was started, or its `$unit`. */
 export const replacedProgram = `root=/proc/$pid/root
@@ -15,20 +18,10 @@ differs() { [ -n "$path" ] && ! [ "$root$path" -ef /proc/$pid/exe ] && ! cmp -s 
 locate "$(tr '\\0' '\\n' </proc/$pid/cmdline | head -n 1)"
 ! differs || echo "replaced $path"
 starts=$(systemctl show -p ExecStart "$unit" 2>/dev/null)
-# systemd forgets a stopped unit that is not enabled, so it starts from the files even without a reload.
-edited=$({
-  ${findUnitFiles}
-  [ "$(show NeedDaemonReload)" = yes ] || [ -n "$added" ] || exit
-  printf '%s\\n' "$loaded" "$added" | while read -r each; do cat "$each"; echo; done
-} 2>/dev/null | tr -d "\\"'\\r" | tr '\\t' ' ' | sed -e '/^ *[#;]/d' | sed -e :a -e '/\\\\$/{N;s/\\\\\\n/ /;ba' -e '}' |
-  sed -n 's/^ *ExecStart *= *[-@+!:]*//p' | tail -n 1)
 # A program such as ionice may come before etcd. Later, its name may be that of a user or a folder.
 programs() { tr ' ' '\\n' | while read -r word; do case $word in /*) [ ! -f "$root$word" ] || [ ! -x "$root$word" ] || echo "$word" ;; esac; done; }
 first_etcd() { grep -xE '(.*/)?${etcdNames}' | head -n 1; }
-for next in $(
-  { echo "$starts" | sed -n 's/^ExecStart={ path=\\([^ ]*\\) ;.*/\\1/p'; echo "$starts" | programs; } | first_etcd
-  echo "$edited" | programs | first_etcd
-); do
+for next in $({ echo "$starts" | sed -n 's/^ExecStart={ path=\\([^ ]*\\) ;.*/\\1/p'; echo "$starts" | programs; } | first_etcd); do
   locate "$next"
   # A script or launcher may start any program. A launcher lacks the text of \`etcd --version\`.
   ! differs || [ "$(head -c 2 "$root$path")" = '#!' ] || { grep -qs 'etcd Version' "$root$path"; [ $? -eq 1 ]; } || echo "replaced the program in $unit"

@@ -12,7 +12,7 @@ import { confined } from '../pods/confined.ts';
 import { findData } from './container-data.ts';
 import { dataFolderOf, type EtcdInvocation } from '../../etcd/settings.ts';
 import { namesEtcd } from './etcd-settings.ts';
-import { remarksIn } from './file-faults.ts';
+import { remarksOn } from './data-files.ts';
 import { readHostEtcd } from './host-etcd.ts';
 import { isK3s, serviceOf } from './host-service.ts';
 import type { IdentifiedMember } from './identify-members.ts';
@@ -31,8 +31,7 @@ import {
 import { findHostDisk, findOwnDisk } from './own-disk.ts';
 import { type PeerTraffic, peerTrafficOf, peerUrlOf, whyMissPeers } from './peer-address.ts';
 import { invocationOf, readInvocation } from './read-invocation.ts';
-import { readScriptTimes } from './read-process.ts';
-import { forcedStart, mayStartOtherwise } from './unit-start.ts';
+import { readStartFiles } from './read-process.ts';
 import { sidecarImage } from './sidecar-engine.ts';
 import { openHostShell } from './ssh.ts';
 
@@ -42,7 +41,8 @@ export interface SurveyedMember extends IdentifiedMember {
   readonly runsAs: string;
   readonly lacks: Lacks;
   readonly invocation?: EtcdInvocation;
-  readonly nextInvocation?: EtcdInvocation | undefined;
+  /** Its unit or its start script has `--force-new-cluster`. */
+  readonly isForcedNext?: boolean;
   /** Its configuration file has changed since its start, so it may run with other settings. */
   readonly isEdited?: boolean;
   readonly traffic?: PeerTraffic;
@@ -129,7 +129,7 @@ async function surveyMember(
     ...surveyed.lacks,
     ...lacksOfAddress(info, listed),
     ...(surveyed.invocation &&
-      lacksOfSettings(surveyed.invocation, listed.length, surveyed.nextInvocation)),
+      lacksOfSettings(surveyed.invocation, listed.length, surveyed.isForcedNext)),
   };
   return { ...member, ...surveyed, lacks };
 }
@@ -149,18 +149,18 @@ async function surveyHost({ name, info, target }: IdentifiedMember, host: string
   const traffic = await peerTrafficOf(session, peerUrlOf(info));
   // k3s and start scripts may write that file after their own start.
   const isEdited =
-    (etcd.isStartedDirectly ?? etcd.starts?.nextStart) !== undefined &&
-    isAfterStart(etcd.invocation.fileChangedAtMs, etcd.starts?.startedAtMs);
+    etcd.changes?.isDirect === true &&
+    isAfterStart(etcd.invocation.fileChangedAtMs, etcd.startedAtMs);
   return {
     runsAs: `${serviceOf(etcd)?.name ?? etcd.processName} on ${host}`,
     invocation: etcd.invocation,
-    nextInvocation: etcd.nextInvocation,
+    isForcedNext: etcd.changes?.forcedBy !== undefined,
     ...(isEdited && { isEdited }),
     warnings: [
-      mayStartOtherwise(etcd.starts) &&
+      etcd.changes?.isEdited &&
         `The unit of ${name} seems to have changed since its start, and a restart applies that. Check that it is as intended.`,
       isEdited && editedFile(name),
-      doubted(name, remarksIn(etcd.fileFaults).doubt),
+      doubted(name, remarksOn(etcd.files).doubt),
     ].flatMap((each) => each || []),
     traffic,
     lacks: {
@@ -216,17 +216,14 @@ async function surveyContainer(
   const unfit = 'unfit' in disk ? disk.unfit : whyWipedIfFull(info);
   const startedAtMs = Date.parse(info.State.StartedAt);
   const isEdited = namesEtcd([info.Path]) && isAfterStart(invocation.fileChangedAtMs, startedAtMs);
-  // Without a shell there is no script.
-  const scripts = await readScriptTimes(container, invocationOf(info).command).catch(
-    () => undefined,
-  );
+  const scripts = await readStartFiles(container, invocationOf(info).command);
   return {
     runsAs: `container ${name}`,
     invocation,
-    ...(isAfterStart(scripts?.forcedAtMs, startedAtMs) && { nextInvocation: forcedStart }),
+    isForcedNext: isAfterStart(scripts?.forcedAtMs, startedAtMs),
     ...(isEdited && { isEdited }),
     warnings: [
-      isAfterStart(scripts?.writtenAtMs, startedAtMs) &&
+      isAfterStart(scripts?.changedAtMs, startedAtMs) &&
         `The start script of ${name} has changed since its start, and a restart applies that. Check that it is as intended.`,
       isEdited && editedFile(name),
       doubted(name, data.doubt),

@@ -7,10 +7,9 @@ import { isForClientsOnly } from '../../etcd/diagnosis/certificate-fields.ts';
 import { certificatePath } from '../../etcd/diagnosis/certificate-path.ts';
 import { certificatesIn, isForServersOnly } from '../../etcd/explain-silence.ts';
 import { quoted } from '../../lib/advice.ts';
+import { settingOf } from '../../etcd/settings.ts';
 import { type Exercise, restoreAll } from '../exercise.ts';
-import { seenFromShell } from '../member-paths.ts';
-import { settingsFor } from '../member-settings.ts';
-import { flagValues } from '../next-start.ts';
+import { nextSettingsOf, seenFromShell } from '../member-files.ts';
 
 const hourMs = 3_600_000;
 /** Less than the 30 days of a certificate that openssl issues without `-days`. */
@@ -263,8 +262,8 @@ async function fileOf(
   flags: readonly string[],
   usual?: string,
 ): Promise<string | undefined> {
-  const values = flagValues((await settingsFor(shell, name)).flags);
-  const file = flags.map((flag) => values.get(flag)).find(Boolean) ?? usual;
+  const settings = await nextSettingsOf(shell, name);
+  const file = flags.map((flag) => settingOf(settings, flag)).find(Boolean) ?? usual;
   return file && quoted((await seenFromShell(shell, name, file)) ?? '/dev/null');
 }
 

@@ -2,9 +2,9 @@ import type { Session } from '../../cluster/session.ts';
 import { smallestDiskBytes } from '../../cluster/spec.ts';
 import { diskStall } from '../../faults/disk/disk-stall.ts';
 import { sleep } from '../../lib/wait.ts';
+import { dataFolderOf, logFolderOf, settingOf } from '../../etcd/settings.ts';
 import { type Exercise, startOver } from '../exercise.ts';
-import { logFolder, settingsFor, snapFolder } from '../member-settings.ts';
-import { flagValues } from '../next-start.ts';
+import { nextSettingsOf, seenFromShell } from '../member-files.ts';
 
 /** Longer than an election takes. */
 const stalledMs = 2500;
@@ -103,13 +103,16 @@ member start $m
 };
 
 async function timingOf(shell: Session, name: string) {
-  const settings = await settingsFor(shell, name);
-  const flags = flagValues(settings.flags);
+  const settings = await nextSettingsOf(shell, name);
   // A member waits for the commits of its database, too.
-  const folders = [await logFolder(shell, name, settings), await snapFolder(shell, name, settings)];
+  const folders = [
+    await seenFromShell(shell, name, logFolderOf(settings)),
+    await seenFromShell(shell, name, `${dataFolderOf(settings)}/member/snap`),
+  ];
   // The last heartbeat may be one interval old, and a follower counts its timeout in whole intervals.
   const patientMs =
-    Number(flags.get('election-timeout') ?? 0) - 2 * Number(flags.get('heartbeat-interval') ?? 100);
+    Number(settingOf(settings, 'election-timeout') ?? 0) -
+    2 * Number(settingOf(settings, 'heartbeat-interval') ?? 100);
   return {
     isSlow: folders.some((folder) => `${folder}/`.startsWith(`/members/${name}/wal/`)),
     isImpatient: patientMs < stalledMs + marginMs,

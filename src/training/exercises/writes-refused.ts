@@ -1,9 +1,9 @@
 import type { MemberStatus } from '../../etcd/admin-answers.ts';
 import { retentionSeconds, withInterval } from '../../etcd/diagnosis/retention.ts';
 import { defaultQuotaBytes } from '../../etcd/quota.ts';
+import { type EtcdInvocation, settingOf } from '../../etcd/settings.ts';
 import { type Exercise, compactNow, reclaimSpace } from '../exercise.ts';
-import { settingsFor } from '../member-settings.ts';
-import { flagValues } from '../next-start.ts';
+import { nextSettingsOf } from '../member-files.ts';
 import type { Written } from '../traffic.ts';
 import { leastQuotaBytes as quotaBytes } from '../unsafe-flags.ts';
 
@@ -72,10 +72,10 @@ export const writesRefused: Exercise = {
           old.result.kind === 'range' &&
           old.result.kvs.some(({ version }) => version > 1);
         for (const { name, admin } of cluster.members) {
-          const flags = flagValues((await settingsFor(shell, name)).flags);
-          if (hasPast && !compactsLater(flags)) return true;
+          const settings = await nextSettingsOf(shell, name);
+          if (hasPast && !compactsLater(settings)) return true;
           // etcd 3.5 does not report its quota. Without one in the flags, there is room enough.
-          const quota = Number(flags.get('quota-backend-bytes'));
+          const quota = Number(settingOf(settings, 'quota-backend-bytes'));
           if (quota > 0 && isNearlyFull(await admin.status(), quota)) return true;
         }
         return false;
@@ -132,12 +132,12 @@ const isNearlyFull = ({ dbSizeBytes, dbSizeInUseBytes }: MemberStatus, quota: nu
  * Whether etcd compacts before its clients fill its database again. With the mode `revision`, it reads a time as a huge
  * number of revisions. Exported for its test.
  */
-export function compactsLater(flags: ReadonlyMap<string, string>): boolean {
-  const retention = flags.get('auto-compaction-retention') ?? '';
+export function compactsLater(settings: EtcdInvocation): boolean {
+  const retention = settingOf(settings, 'auto-compaction-retention') ?? '';
   // A negative quota is none, but the disk has an end, too.
-  const quota = Number(flags.get('quota-backend-bytes'));
+  const quota = Number(settingOf(settings, 'quota-backend-bytes'));
   const roomBytes = quota > 0 ? quota : defaultQuotaBytes;
-  if (flags.get('auto-compaction-mode') === 'revision') {
+  if (settingOf(settings, 'auto-compaction-mode') === 'revision') {
     // The sessions filled one quota. Later revisions are orders.
     const kept = Number(retention);
     return kept > 0 && Math.min(kept * sessionBytes, quotaBytes + kept * orderBytes) < roomBytes;

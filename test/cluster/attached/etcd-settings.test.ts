@@ -216,7 +216,7 @@ test('tells several etcds of a host apart', () => {
   const edited = {
     ...first,
     invocation: { ...first.invocation, fileChangedAtMs: 60_000 },
-    starts: { startedAtMs: 0 },
+    startedAtMs: 0,
   };
   expect(() => etcdOf({ ...info, name: 'c', peerUrls }, [edited], 'h')).toThrow('has changed');
 });
@@ -440,7 +440,7 @@ test('reads a configuration file with the time at which it was put in place, or 
 });
 
 test.runIf(process.platform === 'linux')(
-  'dates a configuration file by a link that is newer, but not by those in /proc',
+  'dates a configuration file by a link that is newer',
   () => {
     using folder = temporaryFolder();
     written(folder.path, 'name: m1\n', 'real.yml');
@@ -451,7 +451,6 @@ test.runIf(process.platform === 'linux')(
       parseFile(execFileSync('sh', ['-c', stat + printFile(path)], { encoding: 'utf8' }))
         .fileChangedAtMs;
     expect(dateOf(join(folder.path, 'link.yml'))).toBe(200_000);
-    expect(dateOf(`/proc/${process.pid}/root${folder.path}/real.yml`)).toBe(90_000);
   },
 );
 

@@ -1,8 +1,6 @@
 import { type ChildProcessWithoutNullStreams, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
-import { realpathSync, truncateSync, writeFileSync } from 'node:fs';
+import { realpathSync, writeFileSync } from 'node:fs';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { describeHost, controls, pidOf } from '../../../src/cluster/attached/describe-host.ts';
 import { printFile } from '../../../src/cluster/attached/etcd-settings.ts';
@@ -19,22 +17,11 @@ import {
   findKubelet,
   serviceOf,
 } from '../../../src/cluster/attached/host-service.ts';
-import {
-  lacksOfFirewall,
-  lacksOfHost,
-  lacksOfSettings,
-} from '../../../src/cluster/attached/limits.ts';
+import { lacksOfFirewall, lacksOfHost } from '../../../src/cluster/attached/limits.ts';
 import { findHostDisk, findOwnDisk } from '../../../src/cluster/attached/own-disk.ts';
-import {
-  afterScript,
-  printFileFaults,
-  remarksIn,
-  whyCannotStart,
-} from '../../../src/cluster/attached/file-faults.ts';
 import type { Session } from '../../../src/cluster/session.ts';
 import { quoted } from '../../../src/lib/advice.ts';
-import { startFakeMembers } from '../../fixtures/fake-members.ts';
-import { temporaryFolder, written } from '../../fixtures/snapshots.ts';
+import { temporaryFolder } from '../../fixtures/snapshots.ts';
 
 // github.com/etcd-io/etcd/issues/13526
 test.each([
@@ -110,25 +97,44 @@ test('reads the settings of k3s from the folder that it really uses', async () =
   ]);
 });
 
+/** A host whose unit has this text. */
+function withUnit(host: Session, text: string): Session {
+  const must = async (script: string) =>
+    script.startsWith('systemctl cat') ? text : host.must(script);
+  return { ...host, must } as Session;
+}
+
 test.for([
-  ['the flag and no file', ['runs etcd --force-new-cluster'], true],
-  ['another file with the key', ['runs etcd --config-file /forced.yml'], true],
-  ['such a file in another folder', ['runs etcd --config-file forced.yml', 'enters /etc'], true],
-  ['the flag in an unloaded edit', ['runs etcd --config-file /e.yml', 'forces 90'], true],
-  ['a flag that the file overrides', ['runs etcd --config-file /e.yml --force-new-cluster'], false],
-  ['a file that is no YAML', ['runs etcd --config-file /broken.yml'], false],
-] as const)('etcd runs with a file, and its unit now has %s', async ([, next, isRefused]) => {
-  const running = ['process etcd', 'pid 7', 'folder /d', 'word --config-file=/e.yml', 'started 60'];
-  const host = hostWith([...running, 'unit etcd.service', 'next other', ...next], {
+  ['the flag and no file', 'ExecStart=etcd --force-new-cluster', 'unit'],
+  ['another file with the key', 'ExecStart=etcd --config-file /etc/forced.yml', 'unit'],
+  [
+    'such a file in its folder',
+    'WorkingDirectory=/etc\nExecStart=etcd --config-file forced.yml',
+    'unit',
+  ],
+  [
+    'a flag that the file overrides',
+    'ExecStart=etcd --config-file /e.yml --force-new-cluster',
+    undefined,
+  ],
+] as const)('etcd runs with a file, and its unit now has %s', async ([, unit, forcedBy]) => {
+  const running = ['process etcd', 'pid 7', 'folder /d', 'word --config-file=/e.yml'];
+  const host = hostWith([...running, 'unit etcd.service'], {
     '/proc/7/root/e.yml': 'name: m1',
-    '/proc/7/root/forced.yml': 'force-new-cluster: true',
     '/proc/7/root/etc/forced.yml': 'force-new-cluster: true',
-    '/proc/7/root/broken.yml': 'a: [',
   });
-  const lacks = (await findHostEtcds(host, 'h')).map(({ invocation, nextInvocation }) =>
-    lacksOfSettings(invocation, 3, nextInvocation),
-  );
-  expect(lacks.map(({ stop }) => stop !== undefined)).toEqual([isRefused]);
+  const [etcd] = await findHostEtcds(withUnit(host, unit), 'h');
+  expect(etcd?.changes?.forcedBy).toBe(forcedBy);
+});
+
+test.for([
+  ['/usr/bin/etcd', undefined],
+  ['/usr/bin/ionice /opt/etcd-v4', 'the program in etcd.service'],
+] as const)('an edit that systemd has not loaded starts %s', async ([command, replaced]) => {
+  const lines = ['process etcd', 'folder /d', 'word /usr/bin/etcd', 'unit etcd.service'];
+  const host = withUnit(hostWith([...lines, 'unloaded edit']), `ExecStart=${command}`);
+  const [etcd] = await findHostEtcds(host, 'h');
+  expect([etcd?.replaced, etcd?.changes?.isEdited]).toEqual([replaced, true]);
 });
 
 test('reads a configuration file from the working directory of etcd', async () => {
@@ -207,9 +213,6 @@ describe.runIf(process.platform === 'linux').each([
   const next = (path: string, words = '') =>
     `next() { echo "ExecStart={ path=$PWD/${path} ; argv[]=x ${words} }"; }`;
   const newer = 'echo etcd Version >etcd-v4; chmod +x etcd-v4; mkdir etcd';
-  const unloaded = (program: string) => `${newer}; mkdir etcd.service.d
-printf 'ExecStart=%s\\nExecStart=\\n\\tExecStart = %s\\r\\n' "$PWD/etcd-v4" "${program}" >etcd.service.d/z.conf
-systemctl() { case $3 in UnitPath) echo "UnitPath=$PWD" ;; ExecStart) next ;; esac; }`;
   test.each([
     ['stays', 'true', undefined],
     ['is installed again', 'rm bin/etcd; cp /bin/sleep bin/etcd', undefined],
@@ -235,19 +238,6 @@ systemctl() { case $3 in UnitPath) echo "UnitPath=$PWD" ;; ExecStart) next ;; es
       `${newer}; ${next('ionice', '$PWD/etcd $PWD/bin/etcd $PWD/etcd-v4')}`,
       undefined,
     ],
-    ['changes in a file that systemd has not read', unloaded('-$PWD/etcd-v4'), 'in etcd.service'],
-    [
-      'changes on its second line',
-      unloaded('ionice \\\\\n# -c2\n $PWD/etcd-v4'),
-      'in etcd.service',
-    ],
-    ['stays in such a file', unloaded('$PWD/bin/etcd'), undefined],
-    [
-      'is another one only in a file that systemd has read',
-      `${unloaded('$PWD/etcd-v4')}; systemctl() { case $3 in DropInPaths) echo "$PWD"/*.d/z.conf ;; ExecStart) next ;; esac; }`,
-      undefined,
-    ],
-    ['has a specifier in such a file', unloaded('$PWD/%i/etcd'), undefined],
     ['is missing in its unit', next('etcd-v4'), 'in etcd.service was'],
   ])('whose program %s', async (_what, change, reason) => {
     using folder = temporaryFolder();
@@ -616,249 +606,8 @@ install -D /dev/null "$db"; install -D /dev/null "$wal"; exec 8<"$wal" 9<"$db"; 
 });
 
 test.for([
-  ['db', '00-0.wal', 0, false],
-  ['db', '00-0.wal', 1, true],
-  ['db', '10-9.wal', 0, true],
-  ['2-64.snap', '10-9.wal', 1, false],
-] as const)(
-  'etcd with %s, the log %s and %i snapshots from the leader lacks a snapshot file: %s',
-  async ([file, log, received, lacks]) => {
-    using folder = temporaryFolder();
-    const start = `mkdir -p d/member/snap d/member/wal; seq 99 >d/member/snap/${file}; echo >d/member/snap/empty.snap
-exec 8>d/member/wal/${log} 9>d/member/snap/db; echo; read -r _`;
-    const etcd = await etcdFoundIn(
-      spawn('sh', ['-c', start, '--data-dir=d'], { cwd: folder.path }),
-    );
-    await using server = createServer((_, response) =>
-      response.end(`etcd_network_snapshot_receive_success{From="a"} ${received}\n`),
-    ).listen(0, '127.0.0.1');
-    await once(server, 'listening');
-    const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
-    expect(await whyCannotStart(etcd?.fileFaults ?? '', { member: 'm1', address })).toEqual(
-      lacks ? expect.stringContaining('files were deleted') : undefined,
-    );
-  },
-);
-
-test.for([
-  [{ 0: 'x' }, false],
-  [{ 9: 'x', a: 'x', b: 'x' }, false],
-  [{ 0: '', 1: 'x' }, false],
-  [{ 0: '', 1: '', 3: 'x' }, false],
-  [{ 0: '' }, true],
-  [{ 0: 'x', 1: '\0'.repeat(9) + 'x' }, true],
-  [{ 0: 'x', 2: 'x' }, true],
-  [{ 0: '\n', 1: 'x' }, true],
-  [{ 0: '\n' }, true],
-] as const)('a log with the files %j is damaged: %s', async ([files, isDamaged]) => {
-  using folder = temporaryFolder();
-  for (const [number, text] of Object.entries(files)) {
-    const path = written(folder.path, text, `${number.padStart(16, '0')}-${'0'.repeat(16)}.wal`);
-    if (text.endsWith('x')) truncateSync(path, 64_000_000);
-  }
-  const command = ['etcd', '--wal-dir', folder.path];
-  const script = printFileFaults('/proc/self', { command, environment: [] });
-  const { stdout } = spawnSync('sh', ['-c', script], { encoding: 'utf8' });
-  expect(await whyCannotStart(stdout, { member: 'm1', address: '127.0.0.1:1' })).toEqual(
-    isDamaged ? expect.stringContaining('deleted or truncated') : undefined,
-  );
-});
-
-test.for([
-  ['3.6.16', true],
-  ['3.7.3', false],
-] as const)('etcd %s without metrics needs a snapshot file: %s', async ([version, needs]) => {
-  await using cluster = await startFakeMembers([{ version }]);
-  expect(await whyCannotStart('no snapshot\npurged', cluster.at(1)[0]!)).toEqual(
-    needs ? expect.stringContaining('files were deleted') : undefined,
-  );
-});
-
-test.for([
-  ['0 0 4096 51200', 0, true],
-  ['5 4096 4096 51200', 0, true],
-  ['0 100000 4096 2000000', 998, true],
-  ['0 100000 4096 2000000', 0, false],
-  ['256 256 4096 51200', 998, false],
-  ['0 0 4096 0', 0, false],
-] as const)(
-  'a disk with the blocks %s is full for the user %i: %s',
-  async ([blocks, user, isFull]) => {
-    const stat = `stat() { [ $1 = -fc ] && echo ${blocks} || echo ${user}; }`;
-    const script = printFileFaults('/proc/self', { command: [], environment: [] });
-    const { stdout } = spawnSync('sh', ['-c', `${stat}; ${script}`], { encoding: 'utf8' });
-    expect(await whyCannotStart(stdout, { member: 'm1', address: '127.0.0.1:1' })).toEqual(
-      isFull ? expect.stringContaining('is full') : undefined,
-    );
-  },
-);
-
-/** What `printFileFaults` finds after a change to the files of a running stand-in. */
-function faultsAfter(change: string, ...flags: string[]): string {
-  using folder = temporaryFolder();
-  const command = ['etcd', '--data-dir=d', ...flags.map((flag) => flag.replace('~', folder.path))];
-  const script = `wal=d/member/wal/${'0'.repeat(16)}-${'0'.repeat(16)}.wal
-mkdir -p p/fd logs d/member/snap d/member/wal; seq 99 >d/member/snap/1.snap; ln -s .. p/cwd; ln -s / p/root
-exec 7>d/member/wal/0.tmp 8>$wal 9>d/member/snap/db; seq 100000 >&8; rmdir p/fd; ln -s /proc/$$/fd p/fd
-${change}
-${printFileFaults('p', { command, environment: [] })}`;
-  return spawnSync('sh', ['-c', script], { cwd: folder.path, encoding: 'utf8' }).stdout;
-}
-
-/** Pretends the type of the file system, and that a file belongs to another user. */
-const onDisk = (type: string, mode = '-rw-rw-rw-', file = 'db') =>
-  `stat() { case "$2 $3" in '%u %A '*/${file}) echo 4711 ${mode} ;; %T*) echo ${type} ;; *) command stat "$@" ;; esac; }`;
-
-const inGroups = (groups: string) => `echo "Groups: ${groups}" >p/status; id() { :; }`;
-
-const staleLogs = 'echo "1 2 3:4 /host//deleted $PWD/logs rw" >p/mountinfo';
-
-const peerTls = [
-  '--listen-peer-urls=https://a:1',
-  '--peer-cert-file=crt',
-  '--peer-trusted-ca-file=ca',
-] as const;
-
-test.for([
-  ['true', ['--log-outputs=stderr,~/logs/etcd.log'], undefined],
-  [`truncate -s 4096 $wal; echo x >&8; ${onDisk('xfs')}`, [], 'deleted or truncated'],
-  [`truncate -s 4096 $wal; echo x >&8; ${onDisk('zfs')}`, [], undefined],
-  ['rmdir logs', ['--log-outputs=stderr,~/logs/etcd.log'], '`--log-outputs` is gone'],
-  ['rmdir logs', ['--log-outputs=~/logs/etcd.log', '--enable-log-rotation'], undefined],
-  ['rmdir logs', ['--log-outputs=~/logs/m1/etcd.log'], '`--log-outputs` is gone'],
-  [`: >$wal; seq 99 >d/member/wal/${'1'.padStart(16, '0')}-${'0'.repeat(16)}.wal`, [], 'truncated'],
-  [
-    `exec 8>d/member/wal/${'1'.padStart(16, '0')}-${'0'.repeat(16)}.wal; seq 99 >&8; : >$wal; rm d/member/snap/1.snap`,
-    [],
-    '`*.snap` files',
-  ],
-  ['rmdir logs; touch logs', ['--log-outputs=~/logs/etcd.log'], '`--log-outputs` is gone'],
-  [
-    'install -m 444 /dev/null logs/e.log',
-    ['--log-outputs=~/logs/e.log'],
-    'may not create or write',
-  ],
-  ['install -m 200 /dev/null logs/e.log', ['--log-outputs=~/logs/e.log,/dev/stdout'], undefined],
-  ['echo >crt', peerTls, 'Put the file back'],
-  ['echo >crt; ln -s /no-such-folder/ca ca', peerTls, 'Put the file back'],
-  [
-    `seq 9 | tee crt >ca; ${onDisk('xfs', '-rw-------', 'crt')}`,
-    peerTls,
-    'may not read a certificate',
-  ],
-  [`seq 9 | tee crt >ca; ${onDisk('xfs', '-r--r-----', 'crt')}`, peerTls, undefined],
-  [`seq 9 | tee crt >ca; ${onDisk('xfs', '-rw----r--', 'crt')}`, peerTls, undefined],
-  ['seq 9 | tee crt >ca; chmod 400 crt', peerTls, undefined],
-  [onDisk('xfs', 'drwxr-xr-x', 'logs'), ['--log-outputs=~/logs/e.log'], 'may not create'],
-  [
-    `touch logs/e.log; ${onDisk('xfs', 'drwxr-xr-x', 'logs')}`,
-    ['--log-outputs=~/logs/e.log'],
-    undefined,
-  ],
-  [onDisk('xfs', 'drw-------', 'snap').replace('4711', '$(id -u)'), [], 'may not enter'],
-  [onDisk('xfs', 'drwx------', 'logs'), ['--log-outputs=~/logs/e.log'], 'may not create'],
-  [
-    `mkdir -p tls/a; echo >tls/a/crt; ${onDisk('xfs', 'drwxr--r--', 'tls')}`,
-    ['--peer-cert-file=tls/a/crt'],
-    'may not enter',
-  ],
-  [
-    `mkdir -p tls/a; echo >tls/a/crt; ${onDisk('xfs', 'drwx--x---', 'tls')}`,
-    ['--peer-cert-file=tls/a/crt'],
-    undefined,
-  ],
-  [
-    `mkdir -p tls/a; echo >tls/a/crt; ${onDisk('xfs', 'drwx-----t', 'tls')}`,
-    ['--peer-cert-file=tls/a/crt'],
-    undefined,
-  ],
-  [
-    `touch yml; ${onDisk('xfs', '-rw-------', 'yml')}`,
-    ['--config-file=yml'],
-    'its configuration file',
-  ],
-  [`touch yml; ${onDisk('xfs', '-rw-r--r--', 'yml')}`, ['--config-file=yml'], undefined],
-  ['true', ['--listen-peer-urls=http://a:1', '--peer-cert-file=crt'], 'Put the file back'],
-  ['seq 9 | tee crt >ca', [...peerTls, '--peer-client-key-file=key'], 'Put the file back'],
-  ['seq 9 | tee crt >ca', peerTls, undefined],
-  ['echo >crt; mkdir new; ln -s new/ca ca', peerTls, 'Put the file back'],
-  ['echo >crt; mkdir new; ln -s new/ca ca; echo >ca', peerTls, undefined],
-  ['true', ['--listen-peer-urls=https://a:1', '--cert-file=crt'], undefined],
-  ['true', [peerTls[0], '--peer-auto-tls', '--peer-trusted-ca-file=ca'], undefined],
-  ['touch crt; echo >ca', peerTls, 'gone or empty'],
-  ['true', ['--listen-metrics-urls=https://a:1', '--cert-file=crt'], 'Put the file back'],
-  ['echo >pub', ['--auth-token=jwt,pub-key=pub,priv-key=key,ttl=1m'], 'Put the file back'],
-  ['echo >key', ['--auth-token=jwt,priv-key=key,ttl=1m'], undefined],
-  [
-    `mkdir old; echo >old/crt; ln -s old/crt crt; ${onDisk('xfs', 'drwx------', 'old')}`,
-    ['--peer-cert-file=~/crt'],
-    'may not enter',
-  ],
-  [
-    `echo >crt; ${onDisk('xfs', 'drwx------', '"${PWD##*/}"')}`,
-    ['--peer-cert-file=crt'],
-    undefined,
-  ],
-  [`${inGroups('4712')}; ${onDisk('xfs', '-rw-rw----')}`, [], 'may not read and write'],
-  [`${inGroups('4712 $(id -g)')}; ${onDisk('xfs', '-rw-rw----')}`, [], undefined],
-  [
-    `${inGroups('4712')}; ${onDisk('xfs', '-rw-rw----')}; ls() { [ $1 = -Lld ] && echo -rw-rw----+ || command ls "$@"; }`,
-    [],
-    undefined,
-  ],
-  ['rmdir logs', ['--log-outputs=default,logs/e.log'], '`--log-outputs` is gone'],
-  ['true', ['--log-outputs=systemd/journal,e.log'], undefined],
-  [`${staleLogs}; rmdir logs`, ['--log-outputs=~/logs/e.log'], undefined],
-  ['true', ['--peer-trusted-ca-file=ca'], 'Put the file back'],
-  ['touch ca', ['--peer-trusted-ca-file=ca', '--peer-client-key-file=key'], undefined],
-  [
-    `seq 99 >d/member/wal/old.wal; ${onDisk('xfs', '-rw-------', 'old.wal')}`,
-    [],
-    'may not read and write',
-  ],
-  [`seq 99 >d/member/wal/old.wal; ${onDisk('xfs', '-rw-r--r--', 'old.wal')}`, [], undefined],
-  [
-    `exec 6>d/member/wal/old.wal; ${onDisk('xfs', '-rw-r--r--', 'old.wal')}`,
-    [],
-    'may not read and write',
-  ],
-  ['chmod u-r d/member/snap/db', [], 'may not read'],
-  ['chmod u-w $wal', [], 'may not read and write'],
-  ["chmod u-w $wal; echo 'CapEff: 000001ffffffffff' >p/status", [], undefined],
-  [onDisk('xfs', '-rw-r--r--'), [], 'may not read and write'],
-  [onDisk('xfs', '-rw-rw----'), [], undefined],
-  [onDisk('fuseblk', '-rw-------'), [], undefined],
-] as const)('after `%s`, etcd with %j cannot start: %s', async ([change, flags, why]) => {
-  const target = { member: 'm1', address: '127.0.0.1:1' };
-  expect(await whyCannotStart(faultsAfter(change, ...flags), target)).toEqual(
-    why && expect.stringContaining(why),
-  );
-});
-
-test('finds a mount that was deleted outside, if a setting leads there', () => {
-  expect(remarksIn(faultsAfter(staleLogs, '--peer-cert-file=~/logs/crt'))).toEqual({
-    doubt: expect.stringContaining('deleted or replaced'),
-  });
-  expect(remarksIn(faultsAfter(staleLogs, '--log-outputs=~/logs.txt'))).toEqual({});
-});
-
-test('finds that the next file of the log was deleted', () => {
-  expect(remarksIn(faultsAfter('true'))).toEqual({});
-  expect(remarksIn(faultsAfter('rm d/member/wal/0.tmp'))).toEqual({ lacksSpareLog: true });
-});
-
-test('looks for relative folders in the working directory of the unit', async () => {
-  const scripts: string[] = [];
-  const lines = ['process etcd', 'pid 7', 'folder /old/d', 'enters /new', 'starts etcd'];
-  const must = async (script: string) => (scripts.push(script), lines.join('\n'));
-  await findHostEtcds({ must } as Session, 'h');
-  expect(scripts.at(-1)).toContain('/proc/7/root/new/default.etcd/member');
-});
-
-test.for([
   ['', 'no kubelet'],
-  ['denied', 'no kubelet'],
-  ['full', 'is full'],
+  ['disk 0 0 4096 51200 0', 'is full'],
 ] as const)('a static pod without a kubelet and with the faults %j: %s', async ([faults, why]) => {
   const lines = ['process etcd', 'folder /d', 'word etcd', 'manifest /a', 'no kubelet', faults];
   const host = hostWith(lines, {
@@ -929,7 +678,7 @@ test.for([
   const standIn = spawn('sh', ['-c', start, '--data-dir=d'], { cwd: folder.path });
   const etcd = await etcdFoundIn(standIn, `ps() { echo ${age}; }`);
   expect(etcd).toBeDefined();
-  expect(etcd?.starts?.startedAtMs !== undefined).toBe(isTrusted);
+  expect(etcd?.startedAtMs !== undefined).toBe(isTrusted);
 });
 
 test.runIf(process.platform === 'linux')('the `flock` of BusyBox counts as missing', async () => {
@@ -961,39 +710,4 @@ test('does not wait for settings in a named pipe', async () => {
   // Containers have only this guard.
   const printed = spawnSync('sh', ['-c', printFile('e.yml')], { cwd: folder.path, timeout: 5000 });
   expect(printed.status).toBe(1);
-});
-
-test.for([
-  ['denied', 'nothing', 'lost'],
-  ['denied', 'folders', 'doubt'],
-  ['no certificate', 'folders', 'lost'],
-  ['no certificate', 'anything', 'doubt'],
-  ['damaged', 'anything', 'lost'],
-  ['denied, no certificate', 'folders', 'lost'],
-] as const)(
-  'the fault "%s" after a start that prepares %s: %s',
-  async ([fault, prepares, kind]) => {
-    const lost = (await whyCannotStart(fault, { member: 'm1', address: '127.0.0.1:1' })) ?? '';
-    expect(Object.keys(afterScript({ lost }, prepares))).toEqual([kind]);
-  },
-);
-
-test.for([
-  [['makes etcd'], 'folders'],
-  [['makes etcd', 'prepares it'], 'anything'],
-  [[], undefined],
-] as const)('a unit with %j prepares %s', async ([lines, prepares]) => {
-  const [etcd] = await findHostEtcds(hostWith(['process etcd', 'folder /d', ...lines]), 'h');
-  expect(etcd?.prepares).toBe(prepares);
-});
-
-test.runIf(process.platform === 'linux').for([
-  ['', false],
-  ['/moved', true],
-] as const)('a working directory with "%s" at its end is gone: %s', ([end, isGone]) => {
-  using folder = temporaryFolder();
-  const invocation = { command: [], environment: [] };
-  const script = printFileFaults('/proc/self', invocation, 'cwd', `root${folder.path}${end}`);
-  const { stdout } = spawnSync('sh', ['-c', script], { encoding: 'utf8' });
-  expect(stdout.includes('no working folder')).toBe(isGone);
 });

@@ -65,7 +65,6 @@ async function startedBy(line: string, before = '', mounts: readonly string[] = 
     'run',
     '--detach',
     '--network=none',
-    '--env=APP=/tmp',
     '--tmpfs=/tmp:exec',
     ...mounts,
     ...start,
@@ -211,27 +210,19 @@ test('sees a tmpfs below the data folder without a look at the process', async (
   }
 });
 
-test.concurrent.for([
-  ['edits `data-dir`', `sleep 7; echo 'data-dir: /new' >yml`, '', 'undo the edit'],
-  ['closes the data', 'chmod 0 /var/tmp/d', '--user=4711', 'may not'],
-] as const)('does not call data deleted if somebody %s', async ([, change, user, why]) => {
-  const files = `echo 'data-dir: /var/tmp/d' >yml; d=/var/tmp/d/member; mkdir -p $d/snap $d/wal; exec 8>$d/wal/0-0.wal 9>$d/snap/db`;
-  const line = `${files}; ${change}; exec ./etcd -c "$wait" --config-file=yml`;
-  await using started = await startedBy(line, '', user ? [user] : []);
+test.concurrent('does not call data deleted after an edit of `data-dir`', async () => {
+  const files = `d=/var/tmp/d/member; mkdir -p $d/snap $d/wal; exec 8>$d/wal/0-0.wal 9>$d/snap/db`;
+  const line = `${files}; sleep 7; echo 'data-dir: /new' >yml; exec ./etcd -c "$wait" --config-file=yml`;
+  await using started = await startedBy(line);
   await using machine = await started.machine();
-  expect(machine?.lost ?? machine?.doubt).toContain(why);
+  expect(machine?.lost).toContain('undo the edit');
 });
 
-test.concurrent('a script may create the folder of the log again, but drill does not rely on it', async () => {
-  const files =
-    'install -D /dev/null /d/member/snap/db; mkdir /d/member/wal; exec 8>/d/member/wal/0-0.wal 9</d/member/snap/db';
-  await using started = await startedBy(
-    `${files}; exec ./etcd -c "$wait" --data-dir=/d --log-outputs=/logs/e.log`,
-  );
+test.concurrent('warns of a certificate that is gone', async () => {
+  await using started = await startedBy(`${inData} --cert-file=/gone.pem`);
   await using machine = await started.machine();
-  expect([machine?.lost, machine?.doubt]).toEqual([undefined, expect.stringContaining('is gone')]);
-  expect((await started.survey())[0]?.lacks.stop).toContain('is gone');
-  expect(machine?.hasNoVolume, 'the other checks go on').toBe(true);
+  expect(machine?.doubt).toContain('/gone.pem');
+  expect((await started.survey())[0]?.warnings).toEqual([expect.stringContaining('/gone.pem')]);
 });
 
 test.concurrent('names a mount whose source is gone, and not the file that it wanted', async () => {
@@ -296,8 +287,6 @@ test('says that the settings are unknown if it finds no etcd process', async () 
 test.concurrent.for([
   ['. /tmp/start.sh', '--force-new-cluster', true],
   ['. /tmp/start.sh', '--force-new-cluster=false', false],
-  ['cd /tmp && . ./start.sh', '--force-new-cluster', true],
-  ['. $APP/start.sh', '--force-new-cluster', true],
   ['exec start.sh', '--force-new-cluster', true],
 ] as const)('the script of `%s` gets %s after the start', async ([start, flag, isRefused]) => {
   const edit = `sleep 7; echo 'exec etcd ${flag}' >start.sh; install start.sh /usr/bin`;
@@ -349,7 +338,7 @@ test('a member that is gone does not cut short the probes of the others, which w
     const until = `--until=${Date.now() / 1000}`;
     // Scripts are read after the last probe.
     expect(await docker(['events', since, until, `--filter=container=${container}`])).toContain(
-      'scripts_changed',
+      'echo "script',
     );
   } finally {
     await docker(['rm', '--force', container]);

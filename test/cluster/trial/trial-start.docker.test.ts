@@ -2,7 +2,9 @@ import { expect, test } from 'vitest';
 import { trialStart } from '../../../src/cluster/trial/trial-start.ts';
 import { connectEngine } from '../../../src/docker/connect-engine.ts';
 import { resolveEtcdImage } from '../../../src/docker/images/resolve-etcd-image.ts';
+import { ensureToolbox } from '../../../src/docker/images/ensure-toolbox.ts';
 import { type EtcdInvocation, withFlags } from '../../../src/etcd/settings.ts';
+import { docker } from '../../fixtures/docker/docker.ts';
 
 const engine = await connectEngine({ env: process.env });
 const imageOf = (request: string) =>
@@ -106,4 +108,36 @@ test.for<[string, EtcdInvocation]>([
 test('cannot tell without the image', async () => {
   const image = { reference: `sha256:${'0'.repeat(64)}`, version: '3.7.5', source: 'go:3.7.5' };
   expect(await trialStart(engine, withFlags([]), image)).toMatchObject({ state: 'unknown' });
+});
+
+test('starts from a copy of the files of a running member', { tags: ['long'] }, async () => {
+  const image = await imageOf('3.5.16');
+  const toolbox = await ensureToolbox({ engine, announce: (_title, task) => task() });
+  const flags = ['--data-dir=/data/etcd'];
+  const run = ['run', '--detach', '--network=none', '--volume=/data', '--entrypoint=etcd'];
+  const member = await docker([...run, image.reference, ...flags]);
+  try {
+    await docker(['exec', member, 'etcdctl', '--command-timeout=60s', 'put', 'a', 'b']);
+    await docker(['exec', member, 'etcdctl', 'put', 'a', 'c']);
+    const volume = await docker(['inspect', '--format={{(index .Mounts 0).Name}}', member]);
+    const data = { volumes: { '/data': volume }, toolbox };
+    const tryWith = (...words: string[]) => trialStart(engine, withFlags(words), image, data);
+    expect(await tryWith(...flags)).toMatchObject({ state: 'started', revision: 3 });
+    expect(await tryWith('--data-dir=/data/new')).toMatchObject({ state: 'started', revision: 1 });
+    const damage =
+      'for log in /data/etcd/member/wal/*.wal; do seq 999 | dd of=$log conv=notrunc; done';
+    await docker([
+      'run',
+      '--rm',
+      '--network=none',
+      `--volumes-from=${member}`,
+      toolbox,
+      'sh',
+      '-c',
+      damage,
+    ]);
+    expect(await tryWith(...flags)).toMatchObject({ state: 'refused' });
+  } finally {
+    await docker(['rm', '--force', '--volumes', member]);
+  }
 });
