@@ -1,4 +1,4 @@
-import { hasBrackets, withoutBrackets } from './endpoint.ts';
+import { withoutBrackets } from './endpoint.ts';
 import {
   type AlarmMember,
   AlarmType,
@@ -57,7 +57,6 @@ export const memberOf = ({ ID, name, peerURLs, clientURLs, isLearner }: Member) 
   peerUrls: peerURLs.map(withoutBrackets),
   clientUrls: clientURLs.map(withoutBrackets),
   isLearner,
-  ...([...peerURLs, ...clientURLs].some(hasBrackets) && { hasBrackets: true }),
 });
 
 export function hashKvOf(answer: HashKVResponse) {

@@ -26,8 +26,6 @@ export const endpointText = ({ scheme, address }: Endpoint): string =>
 /** Older releases accept any host in brackets; Node, like newer ones, only IPv6 addresses. */
 export const withoutBrackets = (url: string): string => url.replace(/\[([^:]*)\]/, '$1');
 
-export const hasBrackets = (url: string): boolean => withoutBrackets(url) !== url;
-
 /** Whether `host:port` leads to the machine that uses it, whichever that is. */
 export const isOwnAddress = (address: string): boolean =>
   address.startsWith(unixPrefix) || isLoopback(address) || isWildcard(address);

@@ -1,4 +1,4 @@
-import { flagValue, withTakenFlags } from './flag-value.ts';
+import { flagsIn, flagValue, withTakenFlags } from './flags.ts';
 
 /** How an etcd process is started. */
 export interface EtcdInvocation {
@@ -33,8 +33,7 @@ export const withFlags = (flags: readonly string[]): EtcdInvocation => ({
   isLiteral: true,
 });
 
-export const variableFor = (name: string): string =>
-  `ETCD_${name.toUpperCase().replaceAll('-', '_')}`;
+const variableFor = (name: string): string => `ETCD_${name.toUpperCase().replaceAll('-', '_')}`;
 
 /** The name of the setting in `--data-dir=x`, `ETCD_DATA_DIR` or `data-dir`. */
 export const nameIn = (text: string): string =>
@@ -53,25 +52,11 @@ export const dataFolderOf = (invocation: EtcdInvocation): string =>
 export const logFolderOf = (invocation: EtcdInvocation): string =>
   settingOf(invocation, 'wal-dir') || `${dataFolderOf(invocation)}/member/wal`;
 
-/**
- * The flags, variables and settings in the file of an etcd process: `--name`, `ETCD_NAME` and `name`. Their values may be
- * secret: they are kept only where newer releases refuse one of them.
- */
+/** The flags, variables and keys in the file of an etcd process, without their values: `--name`, `ETCD_NAME` and `name`. */
 export function namesIn(invocation: EtcdInvocation): string[] {
   const { environment, file } = invocation;
-  // With a file, etcd checks the second only on the command line.
-  const valued = {
-    logger: invocation,
-    'v2-deprecation': file ? { command: wordsOf(invocation), environment: [] } : invocation,
-  };
   return [
-    ...wordsOf(invocation).flatMap(
-      (word) => /^--?(?!(?:logger|v2-deprecation)(?:=|$))[a-z][\w-]*/.exec(word)?.[0] ?? [],
-    ),
-    ...Object.entries(valued).flatMap(([name, source]) => {
-      const value = settingOf(source, name);
-      return value === undefined ? [] : `--${name}=${value}`;
-    }),
+    ...flagsIn(wordsOf(invocation)).flatMap(({ name }) => (name ? `--${name}` : [])),
     ...environment.flatMap((each) => /^ETCD_\w+(?==.)/s.exec(each)?.[0] ?? []),
     ...Object.keys(file ?? {}).filter((key) => !ofTls.test(key.replace(/^peer-(?!skip)/, ''))),
     ...Object.entries(sectionOf(file, 'client')).flatMap(([key, value]) => (value ? key : [])),

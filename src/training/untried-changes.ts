@@ -1,4 +1,4 @@
-import { flagsIn, flagValue } from '../etcd/flag-value.ts';
+import { flagsIn, flagValue } from '../etcd/flags.ts';
 import { isSwitchedOn } from '../etcd/is-switched-on.ts';
 import { listed } from '../lib/listed.ts';
 import type { Start } from './member-files.ts';

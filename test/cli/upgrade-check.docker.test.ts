@@ -4,6 +4,7 @@ import { docker } from '../fixtures/docker/docker.ts';
 import { startSingleEtcd } from '../fixtures/docker/single-etcd.ts';
 import { withStorageVersion } from '../fixtures/docker/storage-version.ts';
 import { drill } from '../fixtures/drill.ts';
+import { temporaryFolder, written } from '../fixtures/snapshots.ts';
 
 test('checks a cluster without changing it', async () => {
   await using etcd = await startSingleEtcd({ request: '3.5.16' });
@@ -13,7 +14,7 @@ test('checks a cluster without changing it', async () => {
   expect(await check('--to', '3.5.35')).toMatchObject({
     exitCode: 0,
     stdout: expect.stringMatching(
-      /^Safe to change to 3\.5\.35, as far as checked: every member is healthy, and the cluster version is 3\.5\.0\.\nNo client can write while .*\nNot checked: whether the members would find their data .*\nKnown flaws: etcd 3\.5\.35\n[^]*issues\/18667$/m,
+      /^Safe to change to 3\.5\.35, as far as checked: every member is healthy, and the cluster version is 3\.5\.0\.\nNo client can write while .*\nNot checked: whether the members would start again, and find their data.*\nKnown flaws: etcd 3\.5\.35\n[^]*issues\/18667$/m,
     ),
   });
   expect(await check('--to', '3.6.16')).toMatchObject({
@@ -105,4 +106,24 @@ test('asks every member that the cluster lists', { timeout: 60_000, tags: ['long
   } finally {
     await drill(['down', run]);
   }
+});
+
+test('tries the settings of a member on the new release', { timeout: 120_000 }, async () => {
+  using folder = temporaryFolder();
+  const flags = ['--initial-cluster-token=s3cret', '--log-package-levels=etcdserver=INFO'];
+  await using etcd = await startSingleEtcd({ request: '3.4.23', flags });
+  const member = `{ endpoint: 'http://${etcd.address}', container: '${etcd.containerId}' }`;
+  const file = written(folder.path, `members: [${member}]`, 'cluster.yaml');
+  const check = (to: string) => drill(['upgrade', 'check', '--on', file, '--to', to]);
+
+  expect((await check('3.4.23')).stdout).toContain('3.4.23 started with their settings');
+  const refused = await check('3.5.16');
+  expect(refused.exitCode).toBe(1);
+  expect(refused.stdout).toContain(
+    [
+      '  refused-start: 3.5.16 does not start with the settings of default: flag provided but not defined: -log-package-levels.',
+      '    First: Correct that setting, and run this command again: etcd names only the first one. Addresses, paths and texts in its message are stand-ins.',
+    ].join('\n'),
+  );
+  expect(refused.stdout + refused.stderr).not.toContain('s3cret');
 });

@@ -8,13 +8,16 @@ import {
 } from '../../src/etcd/diagnosis/migrate-state.ts';
 import { drillHere } from '../fixtures/drill.ts';
 
+const started = { state: 'started', memberId: '1', revision: 1 } as const;
+const tried = { trials: { m1: started, m2: started, m3: started } };
+
 // The flat format describes a cluster in the fewest words.
 const flat =
   <Rest extends unknown[], T>(
     judge: (state: ReturnType<typeof migrateState>, ...rest: Rest) => T,
   ) =>
   (state: FlatState, ...rest: Rest): T =>
-    judge(migrateState(state), ...rest);
+    judge({ ...migrateState(state), ...tried }, ...rest);
 const [resultCode, resultText] = [flat(result.resultCode), flat(result.resultText)];
 const diagnose = flat(diagnosis.diagnose);
 
@@ -143,10 +146,18 @@ test.each<[string, FlatState]>([
   expect(resultCode(state, '3.6.17', [], ['flags'])).toBe(0);
 });
 
-test('is safe without a reservation for a patch release, if everything was read', () => {
+test('says that the trial had stand-ins, even if everything was read', () => {
   const text = resultText(facts('3.6.0', { ...withMachines, nextStart: 'same' }), '3.6.17', []);
-  expect(text).toMatch(/^Safe to change to 3\.6\.17: every member is healthy/);
-  expect(text).not.toContain('Not checked');
+  expect(text).toMatch(/^Safe to change to 3\.6\.17, as far as checked: every member is healthy/);
+  expect(text.match(/^Not checked.*/gm)).toEqual([
+    'Not checked: the addresses, key files and permissions of m1, m2 and m3: 3.6.17 started with their settings, but with stand-ins for these. Change one member first.',
+  ]);
+});
+
+test('settings that were read, but not tried, leave the verdict unknown', () => {
+  const state = migrateState(facts('3.6.0', withMachines));
+  expect(result.resultCode(state, '3.6.17', [])).toBe(2);
+  expect(result.resultCode(state, '3.6.17', [], ['start'])).toBe(0);
 });
 
 test('a single member needs no peer certificate', () => {
@@ -320,12 +331,6 @@ test('a configuration file that was edited after the start leaves the verdict un
   expect([codeWith(59_000), codeWith(90_000), codeWith(90_000, ['config-file'])]).toEqual([
     0, 2, 0,
   ]);
-});
-
-test('says that it knows only common refusals of settings, for another minor version', () => {
-  const state = facts('3.5.35', { settings: {}, flags: [] });
-  expect(resultText(state, '3.6.17', [])).toContain('accepts every value and combination');
-  expect(resultText(state, '3.5.36', [])).not.toContain('accepts every value and combination');
 });
 
 test.each([

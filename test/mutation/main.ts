@@ -14,7 +14,7 @@ const judges = [
   ...['check-plan', 'expect-alert', 'judge-day', 'judge-stage', 'settle', 'try-strike'].map(
     (name) => `gameday/${name}`,
   ),
-  ...['debriefing', 'judge', 'missing-writes', 'next-start'].map((name) => `training/${name}`),
+  ...['debriefing', 'judge', 'missing-writes', 'untried-changes'].map((name) => `training/${name}`),
   ...['accepted', 'comparison', 'comparison-text', 'matrix', 'run-status'].map(
     (name) => `report/matrix/${name}`,
   ),

@@ -4,11 +4,12 @@ import { BrokenCluster, ifBroken } from '../../etcd/broken-cluster.ts';
 import { findingText } from '../../etcd/diagnosis/diagnose.ts';
 import { readCluster } from '../../etcd/diagnosis/read-cluster.ts';
 import { readPrefixes } from '../../etcd/diagnosis/read-prefixes.ts';
-import type { ClusterState } from '../../etcd/diagnosis/state.ts';
+import type { EtcdInvocation } from '../../etcd/settings.ts';
 import { preflight, preflightWarnings } from '../../etcd/upgrade/preflight.ts';
 import { readDowngrade } from '../../etcd/upgrade/read-downgrade.ts';
 import { readUsers } from '../../etcd/upgrade/read-users.ts';
 import { readV2Keys } from '../../etcd/upgrade/read-v2-keys.ts';
+import type { TriedState } from '../../etcd/upgrade/rule.ts';
 import { confirmedV2Keys } from '../../etcd/upgrade/rules/v2-data.ts';
 import { exitCode } from '../../lib/errors.ts';
 import { readValue } from '../../lib/parameters.ts';
@@ -20,6 +21,7 @@ import { flag } from '../flag.ts';
 import type { FlagTable, FlagValues } from '../flags.ts';
 import { say, warnings } from '../screen.ts';
 import { refusalText, resultCode, resultText } from './result-text.ts';
+import { tryMembers } from './try-members.ts';
 
 const flags = {
   endpoints: flag.text('HOST:PORT,...', 'Name one member; the cluster lists the others'),
@@ -43,9 +45,10 @@ export default command({
   examples: {
     'upgrade check --endpoints 10.0.0.1:2379 --to 3.6.16': 'Check the upgrade of a cluster',
     'upgrade check --on staging.yaml --to 3.7.4':
-      'Also check the flags with which its hosts or containers start etcd',
+      'Also try the settings of its members on that release',
   },
   notes: [
+    'With `--on`, it starts the new release with the settings of each member, in a container without a network. That needs a running Docker on this machine, and pulls the image of the release.',
     'With three or more members, it counts heartbeats for 5 to 15 s to check that followers reach each other. While members run different minor versions, it may miss a lost connection, and says so.',
   ],
   exitCodes: {
@@ -83,11 +86,13 @@ function releaseOf(tag: string): string {
   return String(readValue(`--to ${tag}`, { kind: 'version' }, release));
 }
 
-async function stateOf(given: FlagValues<typeof flags>): Promise<ClusterState> {
+async function stateOf(given: FlagValues<typeof flags>): Promise<TriedState> {
+  // They may be secret, so they stay out of the state.
+  const settings = new Map<string, EtcdInvocation>();
   const { state, voter, answering } = await readCluster(await readTargets(given, process.env), {
     listens: true,
     comparesValues: true,
-    machineOf: await machinesIn(given.on, process.env),
+    machineOf: await machinesIn(given.on, process.env, (id, each) => settings.set(id, each)),
   });
   const v2Keys = await readV2Keys(answering);
   return {
@@ -97,6 +102,7 @@ async function stateOf(given: FlagValues<typeof flags>): Promise<ClusterState> {
     ...loginOf(given, process.env),
     ...(await readDowngrade(state, voter)),
     ...(await readUsers(state, voter)),
+    trials: await tryMembers(settings, given.to, process.env),
     oldEntriesUpTo: given['snapshots-written'] ? 0 : 'unknown',
     v2Keys: given['v2store-checked'] ? confirmedV2Keys(v2Keys, given.to) : v2Keys,
   };

@@ -3,17 +3,16 @@ import minorOf from 'semver/functions/minor.js';
 import { minorVersions } from '../../etcd/releases/minor-versions.ts';
 import type { Flaw } from '../../etcd/releases/known-flaws.ts';
 import { fixesOf, flawsOf, isKnownRelease } from '../../etcd/releases/releases.ts';
-import type { ClusterState } from '../../etcd/diagnosis/state.ts';
 import { type ExitCode, exitCode } from '../../lib/errors.ts';
 import { listed } from '../../lib/listed.ts';
-import { factsOf, type Refusal } from '../../etcd/upgrade/rule.ts';
+import { factsOf, type Refusal, type TriedState } from '../../etcd/upgrade/rule.ts';
 import { asRoot } from '../diagnose/as-root.ts';
-import { ignoredVariables } from '../../etcd/upgrade/rules/removed-flags.ts';
+import { ignoredSettings } from '../../etcd/upgrade/rules/lost-settings.ts';
 import { type Unchecked, uncheckedFacts } from '../../etcd/upgrade/unchecked.ts';
 
 /** What `drill upgrade check` prints: reasons against the change, what was not checked, and known flaws. */
 export const resultText = (
-  facts: ClusterState,
+  facts: TriedState,
   to: string,
   refusals: readonly Refusal[],
   checked: readonly string[] = [],
@@ -38,7 +37,7 @@ function uncheckedText({ name, what, isUsual }: Unchecked, checked: readonly str
 }
 
 /** Every member restarts once, and only three or more can spare one. */
-function interruption({ members }: ClusterState): string[] {
+function interruption({ members }: TriedState): string[] {
   const voters = members.filter(({ isLearner }) => !isLearner);
   if (voters.length === 1) return ['No client can write while the only voter restarts.'];
   return voters.length === 2
@@ -47,7 +46,7 @@ function interruption({ members }: ClusterState): string[] {
 }
 
 /** A downgrade to 3.4 has no command: its members need a flag instead. */
-function requiredFlag(state: ClusterState, to: string): string[] {
+function requiredFlag(state: TriedState, to: string): string[] {
   const { members, clusterVersion } = factsOf(state);
   const downgrade = minorVersions[minorOf(to)]?.downgrade;
   if (downgrade === undefined || lt(to, downgrade.least)) return [];
@@ -62,8 +61,9 @@ function requiredFlag(state: ClusterState, to: string): string[] {
   ];
 }
 
-function lostSettings(state: ClusterState, to: string): string[] {
-  const lost = ignoredVariables(factsOf(state), to).map((name) => `\`${name}\``);
+function lostSettings(state: TriedState, to: string): string[] {
+  const ignored = factsOf(state).members.flatMap((member) => ignoredSettings(member, to));
+  const lost = [...new Set(ignored)].map((name) => `\`${name}\``);
   return lost.length === 0
     ? []
     : [
@@ -72,7 +72,7 @@ function lostSettings(state: ClusterState, to: string): string[] {
 }
 
 /** What is known to be wrong with the new version, if it concerns this cluster. */
-function flaws(facts: ClusterState, to: string): string[] {
+function flaws(facts: TriedState, to: string): string[] {
   const found = isKnownRelease(to) ? flawsOf(to, facts) : [];
   if (found.length === 0) return [];
   const line = ({ id, what, source, only }: Flaw): string => {
@@ -85,7 +85,7 @@ function flaws(facts: ClusterState, to: string): string[] {
 }
 
 export function resultCode(
-  facts: ClusterState,
+  facts: TriedState,
   to: string,
   refusals: readonly Refusal[],
   checked: readonly string[] = [],
@@ -97,7 +97,7 @@ export function resultCode(
   return isKnown ? exitCode.held : exitCode.inconclusive;
 }
 
-function verdict(facts: ClusterState, to: string, checked: readonly string[]): string {
+function verdict(facts: TriedState, to: string, checked: readonly string[]): string {
   const healthy = `every member is healthy, and the cluster version is ${facts.clusterVersion}`;
   if (resultCode(facts, to, [], checked) !== exitCode.held)
     return `Unknown whether it is safe to change to ${to}: ${healthy}, but drill could not check everything that can block the change.`;

@@ -71,12 +71,7 @@ export function reach(
   { location }: Engine,
   invocation: EtcdInvocation = invocationOf(info),
 ): EtcdContainer {
-  const listening = urlsIn(invocation, 'listen-client-urls')
-    .filter((url) => !url.startsWith('unix'))
-    .map((url) => endpointOf(url, 'http'));
-  const { scheme, address } = listening.find((each) => !isLoopback(each.address)) ??
-    listening[0] ?? { scheme: 'http', address: '0.0.0.0:2379' };
-  const [, host = '', port = ''] = /^(.*):(\d+)$/.exec(address) ?? [];
+  const { scheme, address, host, port } = listenerOf(invocation);
   const { Networks, Ports } = info.NetworkSettings;
   const published = Ports[`${port}/tcp`]?.[0];
   const addresses = (['IPAddress', 'GlobalIPv6Address'] as const)
@@ -93,9 +88,7 @@ export function reach(
       scheme,
     };
   }
-  // Docker chooses another port at every start, unless one was asked for.
-  const asked = (info.HostConfig.PortBindings as PortBindings | undefined)?.[`${port}/tcp`]?.[0];
-  const isLasting = Number(asked?.HostPort) > 0 || location.kind === 'remote' || !inside;
+  const isLasting = hasFixedPort(info, port) || location.kind === 'remote' || !inside;
   if (published && isLasting && location.kind !== 'beside') {
     const from = location.kind === 'remote' ? location.address : loopbackFor(published.HostIp);
     return { name, address: `${from}:${published.HostPort}`, scheme };
@@ -106,6 +99,23 @@ export function reach(
       ? `The client port of ${name} cannot be reached from this machine: publish port ${port}, or name the members with \`--endpoints\`.`
       : `The container ${name} is not running. Try again when it is.`,
   );
+}
+
+/** The client port of etcd that is most likely to be reached from outside. */
+function listenerOf(invocation: EtcdInvocation) {
+  const listening = urlsIn(invocation, 'listen-client-urls')
+    .filter((url) => !url.startsWith('unix'))
+    .map((url) => endpointOf(url, 'http'));
+  const { scheme, address } = listening.find((each) => !isLoopback(each.address)) ??
+    listening[0] ?? { scheme: 'http' as const, address: '0.0.0.0:2379' };
+  const [, host = '', port = ''] = /^(.*):(\d+)$/.exec(address) ?? [];
+  return { scheme, address, host, port };
+}
+
+/** Docker chooses another port at every start, unless one was asked for. */
+function hasFixedPort({ HostConfig }: Docker.ContainerInspectInfo, port: string): boolean {
+  const asked = (HostConfig.PortBindings as PortBindings | undefined)?.[`${port}/tcp`]?.[0];
+  return Number(asked?.HostPort) > 0;
 }
 
 const loopbackFor = (ip: string): string =>

@@ -2,8 +2,6 @@ import { connectEngine } from '../../docker/connect-engine.ts';
 import { isAfterStart } from '../../etcd/diagnosis/edited.ts';
 import type { CpuPeriods, FindMachine, Machine } from '../../etcd/diagnosis/machine.ts';
 import type { MemberInfo } from '../../etcd/admin-answers.ts';
-import { discoverySettings } from '../../etcd/upgrade/rules/conflicting-settings.ts';
-import { checkedValues } from '../../etcd/upgrade/rules/wrong-types.ts';
 import { DrillError } from '../../lib/errors.ts';
 import { listed } from '../../lib/listed.ts';
 import { readClusterFile } from './cluster-file.ts';
@@ -29,14 +27,12 @@ const read = [
   'client-cert-auth',
   'client-cert-file',
   'client-crl-file',
-  'cors',
   'discovery',
-  'discovery-fallback',
   'discovery-srv',
   'election-timeout',
   'raft-read-timeout',
+  'enable-grpc-gateway',
   'enable-v2',
-  'experimental-corrupt-check-time',
   'experimental-enable-v2v3',
   'experimental-warning-apply-duration',
   'feature-gates',
@@ -44,25 +40,22 @@ const read = [
   'heartbeat-interval',
   'initial-cluster',
   'initial-cluster-state',
-  'log-level',
-  'log-outputs',
   'max-request-bytes',
   'peer-cert-allowed-cn',
   'peer-client-cert-auth',
   'peer-crl-file',
   'quota-backend-bytes',
+  'unsafe-no-fsync',
+  'v2-deprecation',
   'warning-apply-duration',
-  ...checkedValues,
   ...urlFlags,
 ];
 
 export const settingsOf = (invocation: EtcdInvocation): Record<string, string> =>
   Object.fromEntries(
-    [...read, ...discoverySettings].flatMap((name) => {
+    read.flatMap((name) => {
       const value = settingOf(invocation, name);
-      return value === undefined
-        ? []
-        : [[name, discoverySettings.includes(name) ? value && 'set' : value]];
+      return value === undefined ? [] : [[name, value]];
     }),
   );
 
@@ -74,40 +67,31 @@ export function factsOf(invocation: EtcdInvocation) {
     flags: namesIn(invocation),
     ...(fileChangedAtMs && { fileChangedAtMs }),
     ...(file && {
-      emptyKeys: Object.keys(file).filter((key) => file[key] === null),
-      keyTypes: Object.fromEntries(
-        [...Object.entries(file), ...inSections(file)].map(([key, value]) => [key, typeOf(value)]),
-      ),
+      keyTypes: Object.fromEntries(Object.entries(file).map(([key, value]) => [key, typeof value])),
     }),
   };
 }
 
-/** The keys of the sections for TLS, as `section.key`. etcd ignores those without a value. */
-const inSections = (file: Readonly<Record<string, unknown>>) =>
-  ['client-transport-security', 'peer-transport-security'].flatMap((section) =>
-    Object.entries(file[section] ?? {})
-      .filter(([, value]) => value !== null)
-      .map(([key, value]): [string, unknown] => [`${section}.${key}`, value]),
-  );
-
-/** etcd reads YAML 1.1, in which `yes` and `5_000` are no strings. */
-function typeOf(value: unknown): string {
-  if (Array.isArray(value)) return 'list';
-  if (typeof value !== 'string') return typeof value;
-  if (/^(?:y|yes|on|n|no|off)$/i.test(value)) return 'boolean';
-  return /^\d+(?:_\d+)+$/.test(value) ? 'number' : 'string';
+/** A machine, and all settings of its etcd. Only some of them are among its facts. */
+export interface OpenMachine extends Machine {
+  readonly invocation: EtcdInvocation;
 }
 
 /** Finds the machines of the members in a cluster file by their addresses. Without a file, none is known. */
 export async function machinesIn(
   file: string | undefined,
   env: NodeJS.ProcessEnv,
+  onSettings?: (memberId: string, invocation: EtcdInvocation) => void,
 ): Promise<FindMachine> {
   const places = file === undefined ? [] : await readClusterFile(file, env);
   return async (address, info) => {
     const place = places.find(({ target }) => target.address === address);
     const isNamed = places.some(({ host, container }) => host ?? container);
-    return (place && (await machineOf(place, info))) ?? (isNamed ? 'unread' : undefined);
+    const found = place && (await machineOf(place, info));
+    if (found === undefined) return isNamed ? 'unread' : undefined;
+    const { invocation, ...machine } = found;
+    onSettings?.(info.id, invocation);
+    return machine;
   };
 }
 
@@ -115,7 +99,7 @@ export async function machinesIn(
 export async function machineOf(
   { host, container, target }: Place,
   info: MemberInfo,
-): Promise<Machine | undefined> {
+): Promise<OpenMachine | undefined> {
   if (host !== undefined) return onHost(host, info, target);
   if (container === undefined) return undefined;
   const engine = await connectEngine({ env: process.env });
@@ -142,6 +126,7 @@ export async function machineOf(
     ...(scripts?.changedAtMs && { unitChangedAtMs: scripts.changedAtMs }),
     hasOwnNetwork: inspected.HostConfig.NetworkMode !== 'host',
     startedAtMs,
+    invocation,
     ...factsOf(invocation),
     ...data,
     async readCpu() {
@@ -174,13 +159,19 @@ export function differencesFrom(
   );
 }
 
-async function onHost(host: string, info: MemberInfo, target: Place['target']): Promise<Machine> {
+async function onHost(
+  host: string,
+  info: MemberInfo,
+  target: Place['target'],
+): Promise<OpenMachine> {
   const session = await openHostShell(host);
   try {
     const etcd = await readHostEtcd(session, host, info, target);
     const { lost, startedAtMs, changes } = etcd;
     return {
       host,
+      // k3s adapts the settings to each release of its etcd.
+      invocation: { ...etcd.invocation, ...(isK3s(etcd) && { isGuess: true }) },
       ...factsOf(etcd.invocation),
       ...(startedAtMs && { startedAtMs }),
       ...(changes?.isEdited && { nextStart: 'other' }),

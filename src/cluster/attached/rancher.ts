@@ -1,4 +1,4 @@
-import { flagValue } from '../../etcd/flag-value.ts';
+import { flagValue } from '../../etcd/flags.ts';
 import { quoted } from '../../lib/advice.ts';
 import { readUnit, type Run } from './systemd-unit.ts';
 

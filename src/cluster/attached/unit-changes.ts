@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { isAfterStart } from '../../etcd/diagnosis/edited.ts';
-import { flagsIn } from '../../etcd/flag-value.ts';
+import { flagsIn } from '../../etcd/flags.ts';
 import { isSwitchedOn } from '../../etcd/is-switched-on.ts';
 import { type EtcdInvocation, settingOf } from '../../etcd/settings.ts';
 import { quoted } from '../../lib/advice.ts';

@@ -1,4 +1,4 @@
-import { flagsIn, withTakenFlags } from '../../etcd/flag-value.ts';
+import { flagsIn, withTakenFlags } from '../../etcd/flags.ts';
 import { type EtcdInvocation, nameIn, settingOf, urlsIn } from '../../etcd/settings.ts';
 
 /** The folder of a trial's own files. */

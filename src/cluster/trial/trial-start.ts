@@ -41,7 +41,7 @@ export async function trialStart(
 }
 
 const isWhole = (settings: EtcdInvocation): boolean =>
-  settings.isLiteral === true && !settingOf(settings, 'config-file');
+  settings.isLiteral === true && !settings.isGuess && !settingOf(settings, 'config-file');
 
 /**
  * Its first process is not etcd, but an `etcdctl` that waits for it. So the container ends and removes itself even if

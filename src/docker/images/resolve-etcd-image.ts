@@ -90,11 +90,19 @@ function bySource(
   }
 }
 
-async function anySource(context: ImageContext, version: string): Promise<EtcdImage> {
+/** A version that the engine or a registry has. Nothing is built or installed for it. */
+export const findPublishedImage = (context: ImageContext, version: string): Promise<EtcdImage> =>
+  anySource(context, version, registriesOf(context, version));
+
+async function anySource(
+  context: ImageContext,
+  version: string,
+  sources = sourcesOf(context, version),
+): Promise<EtcdImage> {
   const here = await alreadyHere(context, version);
   if (here !== undefined) return here;
   const reasons: string[] = [];
-  for (const { name, find } of sourcesOf(context, version)) {
+  for (const { name, find } of sources) {
     try {
       const image = await find();
       // Debian may have updated its package since `debianEtcdVersions` was written.
@@ -110,10 +118,7 @@ async function anySource(context: ImageContext, version: string): Promise<EtcdIm
 function sourcesOf(context: ImageContext, version: string) {
   const suites = Object.entries(debianEtcdVersions).filter(([, packaged]) => packaged === version);
   return [
-    ...publishedImages(version).map((reference) => ({
-      name: `registry ${reference}`,
-      find: () => fromPublished(context, reference),
-    })),
+    ...registriesOf(context, version),
     ...suites.map(([suite]) => ({
       name: `Debian ${suite}`,
       find: () => fromDebian(context, suite),
@@ -121,6 +126,12 @@ function sourcesOf(context: ImageContext, version: string) {
     { name: 'Go', find: () => fromGo(context, version) },
   ];
 }
+
+const registriesOf = (context: ImageContext, version: string) =>
+  publishedImages(version).map((reference) => ({
+    name: `registry ${reference}`,
+    find: () => fromPublished(context, reference),
+  }));
 
 async function alreadyHere(
   { engine }: ImageContext,

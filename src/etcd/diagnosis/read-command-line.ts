@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import type { EtcdTarget } from '../client.ts';
-import { flagValue, withTakenFlags } from '../flag-value.ts';
+import { flagsIn, flagValue, withTakenFlags } from '../flags.ts';
 import { getHttp } from '../get-http.ts';
 import { type Seen, seenOr } from './seen.ts';
 
@@ -20,7 +20,6 @@ const valued = [
   'client-cert-auth',
   'client-cert-file',
   'client-crl-file',
-  'cors',
   'discovery-fallback',
   'election-timeout',
   'experimental-corrupt-check-time',
@@ -29,8 +28,6 @@ const valued = [
   'feature-gates',
   'force-new-cluster',
   'initial-cluster',
-  'log-level',
-  'log-outputs',
   'logger',
   'max-request-bytes',
   'peer-cert-allowed-cn',
@@ -58,19 +55,19 @@ export async function readCommandLine(
   try {
     const { body } = await getHttp(target, '/debug/vars', 2000);
     const words = withTakenFlags(variables.parse(JSON.parse(body)).cmdline);
-    return seenOr(flagsIn(words, isFileKnown), notReported);
+    return seenOr(knownFlags(words, isFileKnown), notReported);
   } catch {
     return { unseen: notReported };
   }
 }
 
-function flagsIn([program = '', ...words]: readonly string[], isFileKnown: boolean) {
+function knownFlags([program = '', ...words]: readonly string[], isFileKnown: boolean) {
   // A program that embeds etcd, such as k3s, has different flags.
   if (!etcdProgram.test(program)) return undefined;
   // With such a file, etcd ignores all other flags, but still refuses those that it does not know.
   const hasFile = isFileKnown || Boolean(flagValue(words, 'config-file'));
-  return words
-    .flatMap((word) => /^--?([a-z][a-z\d-]*)(?:=|$)/.exec(word)?.[1] ?? [])
+  return flagsIn(words)
+    .flatMap(({ name }) => name ?? [])
     .map(
       (name) => `--${name}${valued.includes(name) && !hasFile ? `=${flagValue(words, name)}` : ''}`,
     );

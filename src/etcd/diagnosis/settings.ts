@@ -1,3 +1,4 @@
+import { nameIn } from '../settings.ts';
 import { editedFiles, hasEditedFile } from './edited.ts';
 import { type Gap, unseenIn } from './rule.ts';
 import type { ClusterState, MemberState } from './state.ts';
@@ -27,10 +28,5 @@ export const unreadSettings = (state: ClusterState): Gap[] => [
 /** As a flag, a variable or a key. */
 export function hasSetting({ machine, commandLine }: MemberState, name: string): boolean {
   const names = [...(machine.value?.flags ?? []), ...(commandLine.value ?? [])];
-  const plain = (each: string): string =>
-    each
-      .toLowerCase()
-      .replaceAll(/^-+|^etcd_|=.*/g, '')
-      .replaceAll('_', '-');
-  return names.some((each) => plain(each) === name);
+  return names.some((each) => nameIn(each) === name);
 }

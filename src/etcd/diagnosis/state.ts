@@ -20,8 +20,6 @@ const listedMember = z.object({
   peerUrls: texts,
   clientUrls: texts,
   isLearner: z.boolean(),
-  /** Whether it announces an IPv4 address or a name in brackets, which the URLs here lack. */
-  hasBrackets: z.boolean().optional(),
 });
 
 const alarm = z.object({

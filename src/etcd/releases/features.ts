@@ -18,8 +18,6 @@ export const features = {
   'refusal of negative serial numbers': ['3.4.36', '3.5.19'],
   /** By Go 1.24. */
   'refusal of repeated policies': ['3.4.38', '3.5.23', '3.6.5'],
-  /** By Go 1.24.8. */
-  'refusal of brackets without IPv6': ['3.4.38', '3.5.24', '3.6.6'],
   /** `--peer-cert-allowed-cn` is split at commas. */
   'lists of allowed names': ['3.5.15'],
   /** Earlier releases also read PEM, and version 1. */

@@ -102,7 +102,6 @@ export const minorVersions: Readonly<Record<number, MinorVersion>> = {
       '--warning-apply-duration',
       '--warning-unary-request-duration',
       '--watch-progress-notify-interval',
-      '--auth-token=sign-method=EdDSA',
     ],
   },
   7: {
@@ -110,6 +109,5 @@ export const minorVersions: Readonly<Record<number, MinorVersion>> = {
     inDrills: '3.7.5',
     upgradeFrom: '3.6.11',
     removedFlags: ['--discovery', '--discovery-proxy', '--experimental-*'],
-    addedFlags: ['--feature-gates=FastLeaseKeepAlive', '--feature-gates=PriorityRequest'],
   },
 };

@@ -3,29 +3,22 @@ import { diagnose, type Finding, type RuleName } from '../diagnosis/diagnose.ts'
 import { remedyText } from '../diagnosis/rule.ts';
 import type { ClusterState } from '../diagnosis/state.ts';
 import { provisionalVersion } from '../releases/releases.ts';
-import { factsOf, type Refusal, type Rule } from './rule.ts';
+import { factsOf, type Refusal, type Rule, type TriedState } from './rule.ts';
 import { authEntries } from './rules/auth-entries.ts';
-import { bothNames } from './rules/both-names.ts';
-import { bracketedAddresses } from './rules/bracketed-addresses.ts';
-import { conflictingSettings } from './rules/conflicting-settings.ts';
-import { corsOrigins } from './rules/cors-origins.ts';
 import { downgradeLeftEnabled } from './rules/downgrade-left-enabled.ts';
 import { downgradeNotEnabled } from './rules/downgrade-not-enabled.ts';
-import { emptySettings } from './rules/empty-settings.ts';
-import { fileDefaults } from './rules/file-defaults.ts';
 import { knownDataLoss } from './rules/known-data-loss.ts';
+import { lostSettings } from './rules/lost-settings.ts';
 import { minimumRelease } from './rules/minimum-release.ts';
 import { oldEntries } from './rules/old-entries.ts';
 import { promotedLearners } from './rules/promoted-learners.ts';
 import { refusedCertificates } from './rules/refused-certificates.ts';
+import { refusedStart } from './rules/refused-start.ts';
 import { removedFlags } from './rules/removed-flags.ts';
-import { shadowedVariables } from './rules/shadowed-variables.ts';
 import { skippedMinor } from './rules/skipped-minor.ts';
-import { socketAddresses } from './rules/socket-addresses.ts';
 import { storageVersionPending } from './rules/storage-version.ts';
 import { v2Data } from './rules/v2-data.ts';
 import { volatileData } from './rules/volatile-data.ts';
-import { wrongTypes } from './rules/wrong-types.ts';
 
 /** In the order in which people must act. */
 const rules: readonly Rule[] = [
@@ -38,16 +31,9 @@ const rules: readonly Rule[] = [
   v2Data,
   authEntries,
   refusedCertificates,
+  refusedStart,
   removedFlags,
-  bothNames,
-  emptySettings,
-  fileDefaults,
-  wrongTypes,
-  conflictingSettings,
-  bracketedAddresses,
-  socketAddresses,
-  corsOrigins,
-  shadowedVariables,
+  lostSettings,
   skippedMinor,
   oldEntries,
   storageVersionPending,
@@ -81,7 +67,7 @@ const urgent: readonly RuleName[] = [
  * Every known reason not to upgrade or downgrade the cluster to `to`, one member at a time. What could
  * not be read either blocks here, or is in `uncheckedFacts`.
  */
-export function preflight(state: ClusterState, to: string): Refusal[] {
+export function preflight(state: TriedState, to: string): Refusal[] {
   const { findings } = diagnose(state, general);
   return [
     ...findings

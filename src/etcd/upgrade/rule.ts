@@ -1,4 +1,5 @@
 import type { ClusterState, MachineFacts, MemberState } from '../diagnosis/state.ts';
+import type { Trial } from '../trial.ts';
 
 /** Why a version change is not safe, and what to do first. */
 export interface Refusal {
@@ -13,6 +14,12 @@ export interface MemberFacts extends MemberState, Partial<MachineFacts> {
   /** Empty if the member does not answer. */
   readonly version: string;
   readonly storageVersion: string | undefined;
+  readonly trial: Trial | undefined;
+}
+
+export interface TriedState extends ClusterState {
+  /** What the new release did with the settings of each member, by its id. */
+  readonly trials?: Readonly<Record<string, Trial>>;
 }
 
 export interface Facts extends ClusterState {
@@ -22,12 +29,13 @@ export interface Facts extends ClusterState {
 /** Checks for one known problem of a version change. */
 export type Rule = (facts: Facts, to: string) => readonly Refusal[];
 
-export const factsOf = (state: ClusterState): Facts => ({
+export const factsOf = (state: TriedState): Facts => ({
   ...state,
   members: state.members.map((member) => ({
     ...member,
     ...member.machine.value,
     version: member.status.value?.version ?? '',
     storageVersion: member.status.value?.storageVersion,
+    trial: state.trials?.[member.id],
   })),
 });

@@ -13,16 +13,16 @@ import { unreadMachines } from '../diagnosis/members.ts';
 import { peersIn } from '../diagnosis/peer-certificates.ts';
 import { hiddenDowngrade } from '../diagnosis/rules/known-flaws.ts';
 import { hasSetting, settingOf } from '../diagnosis/settings.ts';
-import type { ClusterState } from '../diagnosis/state.ts';
 import { isSwitchedOn } from '../is-switched-on.ts';
 import { minorVersions } from '../releases/minor-versions.ts';
 import { fixesOf, isKnownRelease } from '../releases/releases.ts';
 import { general } from './preflight.ts';
-import { type Facts, factsOf } from './rule.ts';
+import { type Facts, factsOf, type TriedState } from './rule.ts';
+import { isPlain } from './rules/lost-settings.ts';
 import { hasFirstMembers, promotedLearners } from './rules/promoted-learners.ts';
 import { gaining } from './rules/refused-certificates.ts';
-import { flagsUnknownTo, isPlain } from './rules/removed-flags.ts';
 import { turnsV2Off } from './rules/v2-data.ts';
+import { flagsUnknownTo } from './unknown-flags.ts';
 
 /** A fact that can block a version change, and that was not read. */
 export interface Unchecked {
@@ -33,21 +33,21 @@ export interface Unchecked {
   readonly isUsual: boolean;
 }
 
-export const uncheckedFacts = (state: ClusterState, to: string): Unchecked[] =>
+export const uncheckedFacts = (state: TriedState, to: string): Unchecked[] =>
   uncheckedIn(factsOf(state), to);
 
 const uncheckedIn = (state: Facts, to: string): Unchecked[] => [
   ...unknownReleases(state, to),
   ...machines(state),
   ...flags(state, to),
-  ...values(state, to),
+  ...untried(state, to),
+  ...standIns(state, to),
   ...newGo(state, to),
   ...nextStart(state),
   ...editedFiles(state),
   ...doubtfulStarts(state).map(({ what }) => ({ name: 'restart', what, isUsual: false })),
   ...volumes(state),
   ...dataFiles(state),
-  ...tokenKeys(state),
   ...clientCertificates(state, to),
   ...downgrade(state, to),
   ...hiddenV2Keys(state, to),
@@ -149,13 +149,25 @@ function flags(state: Facts, to: string): Unchecked[] {
   ];
 }
 
-/** Only the new release itself knows all that it refuses. Where settings are unread, `flags` says more. */
-function values({ members }: Facts, to: string): Unchecked[] {
-  const what = `whether ${to} accepts every value and combination of the settings: drill knows the common refusals. Change one member first`;
-  const isNew = members.some(
-    (each) => each.flags !== undefined && each.version && minorOf(each.version) !== minorOf(to),
+/** Where settings are unread, `flags` and `data-files` say so. */
+function untried({ members }: Facts, to: string): Unchecked[] {
+  const open = members.filter(
+    ({ machine, trial }) => machine.value && (!trial || trial.state === 'unknown'),
   );
-  return isNew ? [{ name: 'values', what, isUsual: true }] : [];
+  const byReason = Map.groupBy(open, ({ trial }) =>
+    trial?.state === 'unknown' ? trial.reason : 'drill did not try',
+  );
+  return [...byReason].map(([reason, same]) => ({
+    name: 'start',
+    what: `whether ${to} starts with the settings of ${nameList(same)}: ${reason}`,
+    isUsual: false,
+  }));
+}
+
+function standIns({ members }: Facts, to: string): Unchecked[] {
+  const tried = members.filter(({ trial }) => trial?.state === 'started');
+  const what = `the addresses, key files and permissions of ${nameList(tried)}: ${to} started with their settings, but with stand-ins for these. Change one member first`;
+  return tried.length === 0 ? [] : [{ name: 'stand-ins', what, isUsual: true }];
 }
 
 /** Even patch releases change the version of Go, and each refuses more certificates. */
@@ -192,18 +204,11 @@ function volumes({ members }: Facts): Unchecked[] {
 function dataFiles(state: Facts): Unchecked[] {
   const { members } = state;
   const hidden = members.filter(({ hidesFiles }) => hidesFiles);
-  const blind = `whether the members would find their data and settings at the next start${hint(state)}`;
+  const blind = `whether the members would start again, and find their data${hint(state)}`;
   if (members.every(({ settings, hidesFiles }) => settings === undefined && !hidesFiles))
     return [{ name: 'data-files', what: blind, isUsual: true }];
   const what = `whether ${nameList(hidden)} would find all files and free space at the next start: drill sees only part of that in k3s, in an image without a shell, and in folders that are closed to it`;
   return hidden.length === 0 ? [] : [{ name: 'data-files', what, isUsual: true }];
-}
-
-/** etcd reads them only when it starts. */
-function tokenKeys({ members }: Facts): Unchecked[] {
-  const signing = members.filter((each) => settingOf(each, 'auth-token')?.includes('-key='));
-  const what = `whether ${nameList(signing)} can still read the key files in \`--auth-token\`: etcd does not start without them`;
-  return signing.length === 0 ? [] : [{ name: 'token-keys', what, isUsual: true }];
 }
 
 /** 3.3 asks for them only with `--client-cert-auth`. */

@@ -6,12 +6,7 @@ import { specOf } from '../../../src/cli/shared-cluster.ts';
 import { timeoutsOf } from '../../../src/cluster/attached/member-timeouts.ts';
 import type { SurveyedMember } from '../../../src/cluster/attached/survey.ts';
 import type { FaultTarget } from '../../../src/cluster/fault.ts';
-import { factsOf as upgradeFacts } from '../../../src/etcd/upgrade/rule.ts';
-import { cluster } from '../../fixtures/cluster-state.ts';
-import { removedFlags } from '../../../src/etcd/upgrade/rules/removed-flags.ts';
-import { conflictingSettings } from '../../../src/etcd/upgrade/rules/conflicting-settings.ts';
-import { wrongTypes } from '../../../src/etcd/upgrade/rules/wrong-types.ts';
-import { type EtcdInvocation, namesIn, settingOf } from '../../../src/etcd/settings.ts';
+import { namesIn, settingOf } from '../../../src/etcd/settings.ts';
 import {
   clientListenersOf,
   parseFile,
@@ -80,35 +75,15 @@ test('reads numbers of a file as etcd does', () => {
 test('names flags and variables without their values, which may be secret', () => {
   const command = ['sh', '-c', 'exec etcd --auth-token=jwt,sign=x -name m1 --logger=zap -1'];
   expect(namesIn({ command, environment: [...environment, 'PASSWORD=x', 'ETCD_EMPTY='] })).toEqual([
-    '-c',
+    '--c',
     '--auth-token',
-    '-name',
-    '--logger=zap',
+    '--name',
+    '--logger',
     'ETCD_NAME',
     'ETCD_DATA_DIR',
   ]);
   const file = { 'enable-v2': true };
   expect(namesIn({ command: ['etcd'], environment: [], file })).toEqual(['enable-v2']);
-});
-
-test.for<EtcdInvocation>([
-  { command: ['etcd', '--logger', 'capnslog'], environment: [] },
-  { command: ['etcd'], environment: ['ETCD_LOGGER=capnslog'] },
-  { command: ['etcd'], environment: [], file: { logger: 'capnslog' } },
-])('tells the logger, with which a newer etcd may not start: %j', (invocation) => {
-  expect(namesIn(invocation)).toContain('--logger=capnslog');
-});
-
-// etcd 3.6 says `invalid value "not-yet"`, but ignores it in a file.
-test.for([
-  [['etcd', '--v2-deprecation', 'not-yet'], [], undefined, 1],
-  [['etcd'], ['ETCD_V2_DEPRECATION=not-yet'], undefined, 1],
-  [['etcd'], [], { 'v2-deprecation': 'not-yet' }, 0],
-  [['etcd', '--v2-deprecation=write-only'], [], undefined, 0],
-] as const)('%j, %j and %j stop the upgrade to 3.6: %i', ([command, variables, file, found]) => {
-  const flags = namesIn({ command, environment: variables, ...(file && { file }) });
-  const facts = upgradeFacts(cluster({ m1: { machine: { flags } } }));
-  expect(removedFlags(facts, '3.6.17')).toHaveLength(found);
 });
 
 test.for([
@@ -405,27 +380,6 @@ test('a key without a value in a section of the file sets nothing', () => {
   const empty = { 'client-transport-security': { 'trusted-ca-file': null } };
   const invocation = { command: ['etcd'], environment: [], file: empty };
   expect(settingOf(invocation, 'trusted-ca-file')).toBeUndefined();
-});
-
-// As 3.6.16 does.
-test.for([
-  [['ETCD_DISCOVERY_TOKEN=secret'], 'only one of `discovery-token` and `discovery-endpoints`'],
-  [['ETCD_DISCOVERY_ENDPOINTS=a:1'], 'only one of'],
-  [['ETCD_DISCOVERY_TOKEN=secret', 'ETCD_DISCOVERY_ENDPOINTS=a:1'], undefined],
-  [['ETCD_DISCOVERY_TOKEN='], undefined],
-  [['ETCD_DISCOVERY_DIAL_TIMEOUT=5'], '`5` for `discovery-dial-timeout`'],
-  [['ETCD_PEER_SKIP_CLIENT_SAN_VERIFICATION=yes'], '`yes` for'],
-  [['ETCD_FEATURE_GATES=Foo=true'], '`Foo=true` for `feature-gates`'],
-  [['ETCD_FEATURE_GATES=InitialCorruptCheck'], 'for `feature-gates`'],
-  [['ETCD_FEATURE_GATES=AllBeta=yes'], 'for `feature-gates`'],
-  [['ETCD_FEATURE_GATES= InitialCorruptCheck = true ,AllBeta=0,'], undefined],
-] as const)('3.5 ignores %j, and 3.6 objects to: %s', ([variables, why]) => {
-  const settings = settingsOf({ command: ['etcd'], environment: variables });
-  const state = upgradeFacts(cluster({ m1: { machine: { settings } } }));
-  expect([wrongTypes, conflictingSettings].flatMap((rule) => rule(state, '3.6.16'))).toMatchObject(
-    why ? [{ why: expect.stringContaining(why) as string }] : [],
-  );
-  expect(JSON.stringify(settings)).not.toContain('secret');
 });
 
 test('reads a configuration file with the time at which it was put in place, or without if there is no `stat`', () => {

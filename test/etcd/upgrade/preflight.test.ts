@@ -1,14 +1,12 @@
 import minorOf from 'semver/functions/minor.js';
-import { create } from '@bufbuild/protobuf';
 import { describe, expect, test } from 'vitest';
 import { factsOf } from '../../../src/cluster/attached/machines.ts';
-import { memberOf } from '../../../src/etcd/admin-answers.ts';
-import { MemberSchema } from '../../../src/etcd/proto/etcd_pb.js';
 import {
   type FlatMember,
   type FlatState,
   migrateState,
 } from '../../../src/etcd/diagnosis/migrate-state.ts';
+import type { Trial } from '../../../src/etcd/trial.ts';
 import * as checks from '../../../src/etcd/upgrade/preflight.ts';
 import * as doubts from '../../../src/etcd/upgrade/unchecked.ts';
 
@@ -391,7 +389,7 @@ describe('rejects an upgrade', () => {
       alone(of35('3.5.35', { commandLine: ['--name', '--proxy'] })),
       '3.6.16',
       'm1 is started with `--proxy`, which 3.6.16 does not support',
-      'Remove the flag.',
+      'Remove the flag, or replace it with one that `etcd --help` of 3.6.16 lists.',
     ],
   ])('by %s, as %#', (rule, facts, to, why, first) => {
     expect(preflight(facts, to)).toEqual([{ rule, why, first }]);
@@ -532,52 +530,6 @@ test.each([
 });
 
 test.each([
-  [{ commandLine: ['--log-level=warning'] }, '3.6.17', 1],
-  [{ commandLine: ['--auth-token=jwt,priv-key=k,sign-method=EdDSA,ttl=5m'] }, '3.5.36', 1],
-  [{ commandLine: ['--auth-token=jwt,priv-key=k,sign-method=EdDSA'] }, '3.6.17', 0],
-  [{ commandLine: ['--auth-token=jwt,priv-key=k,sign-method=RS256'] }, '3.5.36', 0],
-  [{ flags: ['auth-token'], settings: { 'auth-token': 'jwt,sign-method=EdDSA' } }, '3.5.36', 1],
-  [{ commandLine: ['--experimental-corrupt-check-time=-1s'] }, '3.6.17', 1],
-  [{ commandLine: ['--experimental-corrupt-check-time=1h'] }, '3.6.17', 0],
-  [{ commandLine: ['--log-level=warn'] }, '3.6.17', 0],
-  [{ commandLine: ['--feature-gates=LeaseCheckpoint=true, PriorityRequest=false'] }, '3.6.17', 1],
-  [{ commandLine: ['--feature-gates=FastLeaseKeepAlive=false'] }, '3.6.17', 1],
-  [{ commandLine: ['--feature-gates= FastLeaseKeepAlive = false'] }, '3.6.17', 1],
-  [{ commandLine: ['--feature-gates=FastLeaseKeepAlive=false'] }, '3.7.4', 0],
-  [{ commandLine: ['--feature-gates=LeaseCheckpoint=true'] }, '3.6.17', 0],
-  [{ commandLine: ['--feature-gates=AllAlpha=true'], flags: ['--feature-gates'] }, '3.5.36', 1],
-  [{ flags: ['auto-compaction-mode'], settings: { 'auto-compaction-mode': '' } }, '3.6.17', 1],
-  [
-    { flags: ['ETCD_FEATURE_GATES'], settings: { 'feature-gates': 'PriorityRequest=true' } },
-    '3.6.17',
-    1,
-  ],
-  [
-    { flags: ['ETCD_FEATURE_GATES'], settings: { 'feature-gates': 'PriorityRequest=true' } },
-    '3.5.36',
-    0,
-  ],
-  [
-    { flags: ['ETCD_DISCOVERY_FALLBACK'], settings: { 'discovery-fallback': 'proxy' } },
-    '3.6.17',
-    1,
-  ],
-  [{ flags: ['ETCD_DISCOVERY_FALLBACK'], settings: { 'discovery-fallback': 'exit' } }, '3.6.17', 0],
-  [{ flags: ['discovery-fallback'], settings: { 'discovery-fallback': 'proxy' } }, '3.6.17', 0],
-  [{ commandLine: ['--log-outputs=/var/log/etcd.log'] }, '3.4.45', 1],
-  [{ commandLine: ['--log-outputs=/var/log/etcd.log'] }, '3.5.36', 0],
-  [{ commandLine: ['--log-outputs=/var/log/etcd.log', '--logger=zap'] }, '3.4.45', 0],
-  [{ commandLine: ['--log-outputs=stdout'] }, '3.4.45', 0],
-  [{ commandLine: ['--log-level=WARN'] }, '3.4.45', 1],
-  [{ commandLine: ['--log-level=WARN'] }, '3.5.36', 0],
-  [{ commandLine: ['--log-level=WARNING'] }, '3.6.16', 1],
-  [{ commandLine: ['--log-level=warn'] }, '3.4.45', 0],
-  [{ commandLine: ['--log-level=Warning'] }, '3.6.16', 1],
-  [{ commandLine: ['--log-level=Warning'] }, '3.7.4', 0],
-  [{ flags: ['ETCD_LOG_LEVEL'], settings: { 'log-level': 'warning' } }, '3.4.45', 1],
-  [{ version: '3.3.25', settings: { 'log-outputs': '/var/log/etcd.log' } }, '3.4.45', 1],
-  [{ flags: ['log-outputs'], settings: { 'log-outputs': '["stderr"]' } }, '3.4.45', 0],
-  [{ flags: ['log-outputs'], settings: { 'log-outputs': '["stderr","stdout"]' } }, '3.4.45', 1],
   [{ commandLine: ['--v2-deprecation=write-only-skip-check'] }, '3.6.12', 1],
   [{ commandLine: ['--v2-deprecation=write-only-skip-check'] }, '3.6.13', 0],
   [{ commandLine: ['--v2-deprecation=write-only-skip-check'] }, '3.5.31', 1],
@@ -643,7 +595,9 @@ test.each([
   ],
 ])('%j, and a change to %s: %i refusals', (started, to, count) => {
   const refusals = preflight(cluster({ members: [member('m1', started)] }), to);
-  expect(refusals.filter(({ rule }) => rule === 'removed-flags')).toHaveLength(count);
+  expect(refusals.filter(({ rule }) => /removed-flags|lost-settings/.test(rule))).toHaveLength(
+    count,
+  );
 });
 
 test.each([
@@ -655,9 +609,6 @@ test.each([
   ['3.3.25', [], { 'client-transport-security': { 'cert-file': 'a', 'ca-file': 'ca' } }, 1],
   ['3.3.25', [], { 'peer-transport-security': { 'cert-file': 'a', 'ca-file': 'ca' } }, 1],
   ['3.5.35', ['ETCD_PEER_CERT_FILE=a', 'ETCD_PEER_CLIENT_CERT_FILE=b'], undefined, 1],
-  ['3.3.25', ['ETCD_BACKEND_BATCH_INTERVAL=100', 'ETCD_PRE_VOTE=yes'], undefined, 2],
-  ['3.3.25', ['ETCD_BACKEND_BATCH_INTERVAL=100ms', 'ETCD_LOGGER=zap'], undefined, 0],
-  ['3.3.25', ['ETCD_LOGGER=json'], undefined, 1],
   ['3.5.35', ['ETCD_V2_DEPRECATION=write-only'], undefined, 0],
   [
     '3.3.25',
@@ -668,37 +619,15 @@ test.each([
 ] as const)(
   '%s with %j and the file %j, and a change to 3.4',
   (version, variables, file, count) => {
-    const facts = factsOf({ command: [], environment: [...variables], ...(file && { file }) });
+    const inFile = file && { file: { ...file, 'enable-grpc-gateway': true } };
+    const facts = factsOf({ command: [], environment: [...variables], ...inFile });
     const refusals = preflight(
       cluster({ members: [member('m1', { ...facts, version })] }),
       '3.4.45',
     );
-    expect(refusals.filter(({ rule }) => /removed-flags|wrong-types/.test(rule))).toHaveLength(
-      count,
-    );
+    expect(refusals.filter(({ rule }) => rule === 'lost-settings')).toHaveLength(count);
   },
 );
-
-test.each([
-  [['FEATURE_GATES=LeaseCheckpointPersist=true'], '3.6.16', 1],
-  [['FEATURE_GATES=LeaseCheckpoint=true,LeaseCheckpointPersist=true'], '3.6.16', 0],
-  [['FEATURE_GATES=LeaseCheckpointPersist=false'], '3.6.16', 0],
-  [['FEATURE_GATES=LeaseCheckpointPersist=true,LeaseCheckpointPersist=false'], '3.6.16', 0],
-  [
-    ['FEATURE_GATES=LeaseCheckpointPersist=true', 'EXPERIMENTAL_ENABLE_LEASE_CHECKPOINT=true'],
-    '3.6.16',
-    1,
-  ],
-  [['DISCOVERY_TOKEN=t', 'DISCOVERY_ENDPOINTS=a:1', 'INITIAL_CLUSTER=m1=http://a:2'], '3.6.16', 1],
-  [['DISCOVERY_TOKEN=t', 'DISCOVERY_ENDPOINTS=a:1'], '3.6.16', 0],
-  [['ENABLE_V2=true', 'V2_DEPRECATION=write-only'], '3.5.35', 1],
-  [['ENABLE_V2=true', 'V2_DEPRECATION=not-yet'], '3.5.35', 0],
-  [['ENABLE_V2=false', 'V2_DEPRECATION=write-only'], '3.5.35', 0],
-] as const)('the variables %j together, and a change to %s', (variables, to, count) => {
-  const facts = factsOf({ command: [], environment: variables.map((each) => `ETCD_${each}`) });
-  const refusals = preflight(cluster({ members: [member('m1', facts)] }), to);
-  expect(refusals.filter(({ rule }) => rule === 'wrong-types')).toHaveLength(count);
-});
 
 test('only warns if the client certificate expires soon, because many last just hours', () => {
   const certificates = [{ whose: 'the client certificate', endsAt: '2027-01-01T08:00:00.000Z' }];
@@ -715,18 +644,6 @@ test.each([
 ])('right after the last member was upgraded, a change to %s with %j', (to, change, rules) => {
   const state = { ...cluster({}, { version: '3.7.3' }), ...change };
   expect(preflight(state, to).map(({ rule }) => rule)).toEqual(rules);
-});
-
-// github.com/etcd-io/etcd/issues/8380
-test.each([
-  [['--data-dir', 'ETCD_DATA_DIR'], '3.4.45', 1],
-  [['--data-dir', 'ETCD_DATA_DIR'], '3.3.27', 0],
-  [['--data-dir', 'ETCD_NAME'], '3.4.45', 0],
-  [['--data-dir', 'ETCD_DATA_DIR', '--config-file'], '3.4.45', 0],
-])('%j on 3.3, and a change to %s: %i refusals', (flags, to, count) => {
-  const members = [member('m1', { version: '3.3.25', flags })];
-  const refusals = preflight(cluster({ clusterVersion: '3.3.0', members }), to);
-  expect(refusals.filter(({ rule }) => rule === 'shadowed-variables')).toHaveLength(count);
 });
 
 test.each([
@@ -790,51 +707,6 @@ test.each([
 ])('%s before a change to %s leaves %i doubts', (flag, to, count) => {
   const facts = uncheckedFacts(of35('3.5.35', { commandLine: [flag] }), to);
   expect(facts.filter(({ what, isUsual }) => !isUsual && what.includes('DER'))).toHaveLength(count);
-});
-
-test.each([
-  ['[127.0.0.1]', '3.5.24', ['bracketed-addresses']],
-  ['[127.0.0.1]', '3.5.23', []],
-  ['[::1]', '3.5.24', []],
-])('a member that listens on %s, before a change to %s', (host, to, rules) => {
-  const commandLine = [`--listen-client-urls=http://10.0.0.1:2379,http://${host}:2379`];
-  const refusals = preflight(alone(of35('3.5.21', { commandLine })), to);
-  expect(refusals.map(({ rule }) => rule)).toEqual(rules);
-});
-
-test.for([
-  'listen-peer-urls',
-  'listen-metrics-urls',
-  'listen-client-http-urls',
-  'initial-advertise-peer-urls',
-])('brackets in --%s block a release that refuses them', (flag) => {
-  const commandLine = [`--${flag}=http://[127.0.0.1]:2381`];
-  const refusals = preflight(alone(of35('3.5.21', { commandLine })), '3.5.24');
-  expect(refusals.map(({ rule }) => rule)).toEqual(['bracketed-addresses']);
-});
-
-test.for([
-  ['clientUrls', 'unix:///run/etcd.sock', '3.6.16', true],
-  ['peerUrls', 'unixs://etcd.sock', '3.6.16', true],
-  ['clientUrls', 'unix://localhost:2379', '3.6.16', false],
-  ['clientUrls', 'unix:///run/etcd.sock', '3.7.4', false],
-] as const)('%s with %s, before a change to %s', ([field, url, to, isBlocked]) => {
-  const info = memberOf(create(MemberSchema, { name: 'm1' }));
-  const state = alone(cluster({}, { version: '3.7.3' }));
-  const refusals = preflight({ ...state, listed: [{ ...info, [field]: [url] }] }, to);
-  expect(refusals.some(({ rule }) => rule === 'socket-addresses')).toBe(isBlocked);
-});
-
-test('brackets in --initial-cluster block a release that refuses them', () => {
-  const state = alone(of35('3.5.21', { initialCluster: 'm1=http://[127.0.0.1]:2380' }));
-  expect(preflight(state, '3.5.24').map(({ rule }) => rule)).toContain('bracketed-addresses');
-});
-
-test('reads an announced IPv4 address in brackets, and blocks releases that refuse it', () => {
-  const info = memberOf(create(MemberSchema, { name: 'm1', peerURLs: ['http://[10.0.0.1]:2380'] }));
-  expect(info.peerUrls).toEqual(['http://10.0.0.1:2380']);
-  const refusals = preflight({ ...alone(of35('3.5.21', {})), listed: [info] }, '3.5.24');
-  expect(refusals.map(({ rule }) => rule)).toContain('bracketed-addresses');
 });
 
 test.each([
@@ -904,46 +776,6 @@ test('an expired peer certificate blocks a change, unless the member has no peer
   expect(preflightWarnings(alone(state), '3.6.17')).toHaveLength(1);
 });
 
-test.each([
-  [['ETCD_EXPERIMENTAL_MEMORY_MLOCK', 'ETCD_MEMORY_MLOCK'], '3.6.16', 1],
-  [['--experimental-memory-mlock', 'ETCD_MEMORY_MLOCK'], '3.6.16', 1],
-  [['--config-file', 'experimental-memory-mlock', 'memory-mlock'], '3.6.16', 1],
-  [['--config-file', 'experimental-memory-mlock', 'ETCD_MEMORY_MLOCK'], '3.6.16', 0],
-  [['--experimental-enable-lease-checkpoint', 'ETCD_FEATURE_GATES'], '3.6.16', 1],
-  [['--experimental-initial-corrupt-check', 'ETCD_FEATURE_GATES'], '3.6.16', 0],
-  [['--experimental-initial-corrupt-check', 'ETCD_INITIAL_CORRUPT_CHECK'], '3.6.16', 0],
-  [['ETCD_EXPERIMENTAL_MAX_LEARNERS', 'ETCD_MAX_LEARNERS'], '3.6.16', 0],
-  [['--experimental-memory-mlock', 'ETCD_MEMORY_MLOCK'], '3.5.36', 0],
-  [['ETCD_EXPERIMENTAL_BACKEND_BBOLT_FREELIST_TYPE', '--backend-bbolt-freelist-type'], '3.6.16', 0],
-])('%j on 3.5, and a change to %s: %i settings with two names', (flags, to, count) => {
-  const settings = { 'feature-gates': 'LeaseCheckpoint=true' };
-  const refusals = preflight(alone(of35('3.5.35', { flags, settings })), to);
-  expect(refusals.filter(({ rule }) => rule === 'both-names')).toHaveLength(count);
-});
-
-test.each([
-  [{ 'peer-transport-security': null }, '3.6.16', 1],
-  [{ 'experimental-initial-corrupt-check': null }, '3.6.16', 1],
-  [{ 'peer-transport-security': {}, 'client-transport-security': null }, '3.6.16', 0],
-  [{ 'peer-transport-security': null }, '3.5.36', 0],
-])('the file %j on 3.5, and a change to %s: %i keys without a value', (file, to, count) => {
-  const facts = factsOf({ command: ['etcd'], environment: [], file });
-  const refusals = preflight(alone(of35('3.5.35', facts)), to);
-  expect(refusals.filter(({ rule }) => rule === 'empty-settings')).toHaveLength(count);
-});
-
-test.each([
-  [{ 'corrupt-check-time': '5m', 'max-learners': '2' }, '3.6.16', 2],
-  [{ 'feature-gates': { A: true }, 'memory-mlock': 'true' }, '3.6.16', 2],
-  [{ 'corrupt-check-time': 3e11, 'log-format': 'json', 'max-learners': null }, '3.6.16', 0],
-  [{ 'memory-mlock': 'yes', 'snapshot-catchup-entries': '5_000' }, '3.6.16', 0],
-  [{ 'corrupt-check-time': '5m' }, '3.5.36', 0],
-])('the file %j on 3.5, and a change to %s: %i keys with a wrong type', (file, to, count) => {
-  const facts = factsOf({ command: ['etcd'], environment: [], file });
-  const refusals = preflight(alone(of35('3.5.35', facts)), to);
-  expect(refusals.filter(({ rule }) => rule === 'wrong-types')).toHaveLength(count);
-});
-
 test('does not cancel a downgrade from 3.6 whose last member is down', () => {
   const state = of35('3.5.35');
   const rulesWith = (members: FlatState['members']) =>
@@ -953,65 +785,11 @@ test('does not cancel a downgrade from 3.6 whose last member is down', () => {
   expect(rulesWith(state.members.with(0, down))).toEqual(['unhealthy-member']);
 });
 
-test.each([
-  [{ environment: ['ETCD_LOG_FORMAT=text', 'ETCD_CORRUPT_CHECK_TIME=600'] }, 2],
-  [{ environment: ['ETCD_MAX_LEARNERS=two', 'ETCD_MEMORY_MLOCK=yes'] }, 2],
-  [
-    { environment: ['ETCD_LOG_FORMAT=', 'ETCD_CORRUPT_CHECK_TIME=1h30m', 'ETCD_MAX_LEARNERS=2'] },
-    0,
-  ],
-  [{ environment: ['ETCD_MAX_LEARNERS=two'], file: { 'log-format': 'console' } }, 0],
-  [{ environment: [], file: { 'log-format': 'text' } }, 1],
-])('%j on 3.5 has %i values that 3.6 refuses', (given, count) => {
-  const facts = factsOf({ command: ['etcd'], ...given });
-  const refusals = preflight(alone(of35('3.5.35', facts)), '3.6.16');
-  expect(refusals.filter(({ rule }) => rule === 'wrong-types')).toHaveLength(count);
-});
-
-test.each([
-  [{ environment: [], file: { 'experimental-compact-hash-check-time': '1m' } }, 1],
-  [{ environment: [], file: { 'log-rotation-config-json': {}, 'tls-min-version': 1.2 } }, 2],
-  [{ environment: ['ETCD_RAFT_READ_TIMEOUT=5', 'ETCD_V2_DEPRECATION=yes'] }, 2],
-  [{ environment: ['ETCD_RAFT_READ_TIMEOUT=5s', 'ETCD_TLS_MIN_VERSION=TLS1.3'] }, 0],
-  // 3.5 ignores the first three in a file, and the variable.
-  [{ environment: [], file: { 'raft-read-timeout': 5, 'socket-reuse-port': 'enabled' } }, 0],
-  [{ environment: [], file: { 'v2-deprecation': 'x', 'self-signed-cert-validity': 2 } }, 0],
-  [{ environment: ['ETCD_EXPERIMENTAL_SNAPSHOT_CATCH_UP_ENTRIES=5k'] }, 0],
-])('%j on 3.4 has %i values that 3.5 refuses', (given, count) => {
-  const facts = factsOf({ command: ['etcd'], ...given });
-  const refusals = preflight(alone(of35('3.4.23', facts)), '3.5.35');
-  expect(refusals.filter(({ rule }) => rule === 'wrong-types')).toHaveLength(count);
-});
-
 test('a certificate with a rare extension leaves the verdict unknown', () => {
   const certificates = [{ whose: 'the certificate of m1', hasRepeatedPolicy: true }];
   expect(uncheckedFacts({ ...alone(of35('3.5.22')), certificates }, '3.5.36')).toContainEqual(
     expect.objectContaining({ name: 'rare-certificates', isUsual: false }),
   );
-});
-
-test.each([
-  ['true', undefined, 1],
-  ['true', '["stderr"]', 1],
-  ['true', '/log/a,/log/b', 1],
-  ['true', '["stderr","/log/a"]', 0],
-  ['false', undefined, 0],
-])('log rotation %s, which 3.4 ignores, with the outputs %s', (rotation, outputs, count) => {
-  const settings = { 'enable-log-rotation': rotation, ...(outputs && { 'log-outputs': outputs }) };
-  const refusals = preflight(cluster({ members: [member('m1', { settings })] }), '3.5.36');
-  expect(refusals.filter(({ rule }) => rule === 'wrong-types')).toHaveLength(count);
-});
-
-test.for([
-  ['string', '3.4.45', 1],
-  ['list', '3.4.45', 0],
-  ['string', '3.3.27', 0],
-] as const)('`log-output` as a %s in a file, and a change to %s', ([type, to, count]) => {
-  const members = [
-    member('m1', { version: '3.3.25', settings: {}, keyTypes: { 'log-output': type } }),
-  ];
-  const refusals = preflight(cluster({ members }), to);
-  expect(refusals.filter(({ rule }) => rule === 'wrong-types')).toHaveLength(count);
 });
 
 test.for([
@@ -1021,64 +799,6 @@ test.for([
 ] as const)('with %s v2 keys on 3.3, a change to %s names hidden ones', ([v2Keys, to, count]) => {
   const facts = uncheckedFacts(cluster({ ...of34('3.3.25', '3.3.0'), v2Keys }), to);
   expect(facts.filter(({ name }) => name === 'v2-data')).toHaveLength(count);
-});
-
-test.for<[Partial<FlatMember>, string, number]>([
-  [{ commandLine: ['--cors=https://console.example.com'] }, '3.4.45', 1],
-  [{ commandLine: ['--cors=https://console.example.com'] }, '3.3.27', 0],
-  [{ commandLine: ['--cors=https://a.example:443,http://[::1]:80'] }, '3.4.45', 0],
-  [{ commandLine: ['--cors=*'] }, '3.4.45', 0],
-  [{ commandLine: ['--cors=https://a.example:443,*'] }, '3.4.45', 1],
-  [{ commandLine: ['--cors='] }, '3.4.45', 1],
-  [{ settings: { cors: '' } }, '3.4.45', 0],
-  [{ settings: { cors: 'https://a.example:443/' } }, '3.4.45', 1],
-])('3.3 with %j, and a change to %s', ([started, to, count]) => {
-  const members = [member('m1', { version: '3.3.25', ...started })];
-  const refusals = preflight(cluster({ members }), to);
-  expect(refusals.filter(({ rule }) => rule === 'cors-origins')).toHaveLength(count);
-});
-
-test.for([
-  [{ 'peer-transport-security': { 'allowed-cn': 'etcd' } }, '3.5.35', 1],
-  [{ 'peer-transport-security': { 'allowed-cn': 'etcd' } }, '3.5.13', 0],
-  [{ 'peer-transport-security': { 'allowed-cn': ['etcd'] } }, '3.5.35', 0],
-  [{ 'peer-transport-security': { 'allowed-cn': null } }, '3.5.35', 0],
-  [{ 'client-transport-security': { 'allowed-hostname': 'etcd' } }, '3.5.35', 1],
-  [{ 'peer-transport-security': { 'skip-client-san-verification': 'true' } }, '3.6.16', 1],
-  [{ 'peer-transport-security': { 'skip-client-san-verification': true } }, '3.6.16', 0],
-  [{ 'experimental-compact-hash-check-time': 0 }, '3.5.35', 1],
-  [{ 'compact-hash-check-time': 0 }, '3.6.16', 1],
-  [{ 'compact-hash-check-time': 60_000_000_000 }, '3.6.16', 0],
-  [{ 'corrupt-check-time': 0 }, '3.6.16', 0],
-  [{ 'log-outputs': 'default' }, '3.4.45', 1],
-  [{ 'backend-batch-interval': '100ms' }, '3.4.45', 1],
-  [{ 'log-outputs': ['default'], 'pre-vote': true, logger: 'zap' }, '3.4.45', 0],
-] as const)('a file with %j, and a change to %s', ([file, to, count]) => {
-  const facts = factsOf({ command: [], environment: [], file });
-  const refusals = preflight(cluster({ members: [member('m1', facts)] }), to);
-  expect(refusals.filter(({ rule }) => rule === 'wrong-types')).toHaveLength(count);
-});
-
-test.each([
-  [{ command: ['etcd', '--v2-deprecation=not-yet'] }, 1],
-  [{ environment: ['ETCD_V2_DEPRECATION=not-yet'] }, 0],
-  [{ file: { 'v2-deprecation': 'not-yet' } }, 0],
-])('%j beside a configuration file: %i flags that 3.6 refuses', (given, count) => {
-  const facts = factsOf({ command: ['etcd'], environment: [], file: {}, ...given });
-  const refusals = preflight(alone(of35('3.5.35', facts)), '3.6.16');
-  expect(refusals.filter(({ rule }) => rule === 'removed-flags')).toHaveLength(count);
-});
-
-test.each([
-  ['checkpoint', 'LeaseCheckpointPersist=false', 1],
-  ['checkpoint-persist', 'LeaseCheckpoint=true', 0],
-])('`--experimental-enable-lease-%s` beside the gate %s: %i conflicts', (name, gate, count) => {
-  const facts = {
-    flags: [`--experimental-enable-lease-${name}`],
-    settings: { 'feature-gates': gate },
-  };
-  const refusals = preflight(alone(of35('3.5.35', facts)), '3.6.16');
-  expect(refusals.filter(({ rule }) => rule === 'both-names')).toHaveLength(count);
 });
 
 test('data that a restart empties blocks the change, and data in no volume is named', () => {
@@ -1109,14 +829,6 @@ test('names a member whose machine is unread, and does not ask for `--on` again'
   expect(toldOf(cluster({}, unread))).not.toContain('could not read');
 });
 
-test.for([
-  ['jwt,priv-key=/k.pem,sign-method=RS256', true],
-  ['simple', false],
-] as const)('with `--auth-token=%s`, key files are not checked: %s', ([token, isListed]) => {
-  const state = cluster({}, { commandLine: [`--auth-token=${token}`] });
-  expect(uncheckedFacts(state, '3.6.17').some(({ name }) => name === 'token-keys')).toBe(isListed);
-});
-
 const checksPeers = {
   'listen-peer-urls': 'https://10.0.0.1:2380',
   'peer-transport-security': { 'trusted-ca-file': 'ca.pem' },
@@ -1126,7 +838,7 @@ test.for([
   ['3.3.25', { 'enable-grpc-gateway': false }, '3.4.45', 0],
   ['3.4.23', {}, '3.4.45', 0],
   ['3.6.16', { 'auto-compaction-retention': '1' }, '3.5.35', 1],
-  ['3.6.16', { 'auto-compaction-retention': '5m' }, '3.5.35', 1],
+  ['3.6.16', { 'auto-compaction-retention': '0' }, '3.5.35', 0],
   [
     '3.6.16',
     { 'auto-compaction-retention': '5m', 'auto-compaction-mode': 'periodic' },
@@ -1145,7 +857,7 @@ test.for([
   ([version, file, to, count]) => {
     const members = [member('m1', { version, ...factsOf({ command: [], environment: [], file }) })];
     const refusals = preflight(cluster({ members }), to);
-    expect(refusals.filter(({ rule }) => rule === 'file-defaults')).toHaveLength(count);
+    expect(refusals.filter(({ rule }) => rule === 'lost-settings')).toHaveLength(count);
   },
 );
 
@@ -1157,16 +869,6 @@ test.for([
   const members = [member('m1', { commandLine: [`--max-request-bytes=${size}`] })];
   const names = uncheckedFacts(cluster({ members }), to).map(({ name }) => name);
   expect(names.includes('large-requests')).toBe(may);
-});
-
-test.for([
-  ['http://:2379', 1],
-  ['http://10.0.0.1:2379', 0],
-] as const)('3.3 announces %s before a change to 3.4', ([url, count]) => {
-  const members = [member('m1', { version: '3.3.25', id: '1' })];
-  const info = { id: '1', name: 'm1', peerUrls: [], clientUrls: [url], isLearner: false };
-  const refusals = preflight(cluster({ members, listed: [info] }), '3.4.45');
-  expect(refusals.filter(({ rule }) => rule === 'socket-addresses')).toHaveLength(count);
 });
 
 test.for([
@@ -1233,4 +935,16 @@ test.for([
 test('does not suggest `--on` for files that it could not see with it', () => {
   const facts = uncheckedFacts(cluster({}, { settings: {}, hidesFiles: true }), '3.6.17');
   expect(facts.find(({ name }) => name === 'data-files')?.what).toContain('sees only part');
+});
+
+test.for<[Trial, string[], string[]]>([
+  [{ state: 'started', memberId: '1', revision: 1 }, [], []],
+  [{ state: 'refused', reason: 'no such flag' }, ['refused-start'], []],
+  [{ state: 'unknown', reason: 'no Docker' }, [], ['start']],
+])('the trial %j blocks by %j, and leaves %j open', ([trial, rules, open]) => {
+  const members = [member('m1', { id: '1', settings: {}, flags: [] })];
+  const state = { ...migrateState(cluster({ members })), trials: { 1: trial } };
+  expect(checks.preflight(state, '3.6.17').map(({ rule }) => rule)).toEqual(rules);
+  const unchecked = doubts.uncheckedFacts(state, '3.6.17').filter(({ name }) => name === 'start');
+  expect(unchecked).toMatchObject(open.map((name) => ({ name, isUsual: false })));
 });

@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import { parseDocument } from 'yaml';
 import { z } from 'zod';
-import { flagValue } from '../../../etcd/flag-value.ts';
+import { settingOf } from '../../../etcd/settings.ts';
 import { checksumOf, manifests, stopped } from './kubeadm.ts';
 import type { Server } from './steps.ts';
 
@@ -58,9 +58,12 @@ export async function readKubeadm(run: Run): Promise<Settings> {
   const spec = podSchema.safeParse(parseDocument(lines.join('\n')).toJS()).data?.spec;
   const etcd = spec?.containers.find(({ name }) => name === 'etcd') ?? spec?.containers[0];
   if (!spec || !etcd) return { doubt: `${manifests}/etcd.yaml is missing, or is not a pod` };
-  const valueOf = (flag: string): string | undefined =>
-    flagValue([...etcd.command, ...etcd.args], flag) ??
-    etcd.env.find(({ name }) => name === `ETCD_${flag.toUpperCase().replaceAll('-', '_')}`)?.value;
+  const invocation = {
+    command: [...etcd.command, ...etcd.args],
+    environment: etcd.env.map(({ name, value = '' }) => `${name}=${value}`),
+    isLiteral: true,
+  } as const;
+  const valueOf = (flag: string) => settingOf(invocation, flag);
   const [name, data = '', wal] = ['name', 'data-dir', 'wal-dir'].map(valueOf);
   const urls = valueOf('initial-advertise-peer-urls');
   const known = knownSettings(name, wal, urls);

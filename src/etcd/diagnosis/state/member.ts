@@ -41,10 +41,8 @@ export const machine = z.object({
   hasOwnNetwork: z.boolean().optional(),
   /** Settings by the names of their flags. */
   settings: z.record(z.string(), z.string()),
-  /** Its flags, `ETCD_…` variables and keys in its configuration file; some without their values. */
+  /** Its flags, `ETCD_…` variables and keys in its configuration file; without their values. */
   flags: texts,
-  /** Keys without a value in that file. */
-  emptyKeys: texts.optional(),
   /** The types of the values in that file, as `typeof` names them. */
   keyTypes: z.record(z.string(), z.string()).optional(),
   startedAtMs: z.number().optional(),
