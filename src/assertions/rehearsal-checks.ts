@@ -143,7 +143,7 @@ function membersAgree({ members }: Restored, { snapshot }: Rehearsal): Findings 
 function writes({ write }: Restored, { snapshot: { revision } }: Rehearsal): Findings {
   if (write.kind === 'unknown') {
     // A slow machine says nothing about the backup.
-    if (write.reason.startsWith('Timed out')) return { gaps: [write.reason] };
+    if (write.isTimeout) return { gaps: [write.reason] };
     const refused = `The write was refused: ${write.reason}`;
     return isAboutUser(write.reason)
       ? { gaps: [`${refused}. Set \`--user\` to a user with the role root`] }

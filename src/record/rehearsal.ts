@@ -5,11 +5,11 @@ import { eventsOf, type RecordedRun } from './journal/recorded-run.ts';
 const found = <T extends z.ZodType>(value: T) =>
   z.discriminatedUnion('kind', [
     z.object({ kind: z.literal('found'), value }),
-    z.object({ kind: z.literal('unknown'), reason: z.string() }),
+    z.object({ kind: z.literal('unknown'), reason: z.string(), isTimeout: z.boolean().optional() }),
   ]);
 export type Found<T> =
   | { readonly kind: 'found'; readonly value: T }
-  | { readonly kind: 'unknown'; readonly reason: string };
+  | { readonly kind: 'unknown'; readonly reason: string; readonly isTimeout?: boolean | undefined };
 
 const alarms = z.array(z.object({ memberId: z.string(), alarm: z.enum(['NOSPACE', 'CORRUPT']) }));
 const keyCount = z.object({ keys: z.int(), bytes: z.int().describe('Names and values') });

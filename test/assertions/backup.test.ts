@@ -49,7 +49,11 @@ test('other drills skip every backup check', () => {
 });
 
 test('a write that timed out may have been executed', () => {
-  const write = { kind: 'unknown', reason: 'Timed out after 10 s waiting for a write' } as const;
+  const write = {
+    kind: 'unknown',
+    reason: 'Timed out after 10 s waiting for a write',
+    isTimeout: true,
+  } as const;
   const judgedWith = (value: number) =>
     judged('keys-stay', runWith({ write, keysAtEnd: { kind: 'found', value } })).status;
   expect([120, 121, 122].map(judgedWith)).toEqual(['held', 'held', 'violated']);
@@ -219,7 +223,13 @@ describe('each check', () => {
     [
       'writes',
       'inconclusive',
-      runWith({ write: { kind: 'unknown', reason: 'Timed out after 10 s waiting for a write' } }),
+      runWith({
+        write: {
+          kind: 'unknown',
+          reason: 'Timed out after 10 s waiting for a write',
+          isTimeout: true,
+        },
+      }),
       'Timed out after 10 s waiting for a write',
     ],
     [

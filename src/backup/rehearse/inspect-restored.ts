@@ -3,7 +3,7 @@ import type { Member } from '../../cluster/member.ts';
 import type { EtcdClient } from '../../etcd/client.ts';
 import { countKeys } from '../../etcd/read-keys.ts';
 import { DrillError, exitCode, messageOf } from '../../lib/errors.ts';
-import { eventually } from '../../lib/wait.ts';
+import { eventually, isTimeout } from '../../lib/wait.ts';
 import type { Found, Rehearsal } from '../../record/rehearsal.ts';
 import type { BareStage } from '../../run/bare-stage.ts';
 import { type Comparison, compareKeyspace } from '../compare/compare-keyspace.ts';
@@ -45,7 +45,7 @@ export async function writeOnce(client: EtcdClient, signal: AbortSignal): Promis
     });
   } catch (error) {
     signal.throwIfAborted();
-    return { kind: 'unknown', reason: messageOf(error) };
+    return { kind: 'unknown', reason: messageOf(error), isTimeout: isTimeout(error) };
   }
 }
 

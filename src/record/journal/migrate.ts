@@ -1,4 +1,5 @@
 import { migratedVerdict } from '../migrate-verdict.ts';
+import { rehearsalObservation } from '../rehearsal.ts';
 import type { Cut, JournalEvent, JournalEventOf } from './events.ts';
 import type { FaultTrait } from './fault-traits.ts';
 
@@ -12,6 +13,8 @@ export function migrated(events: readonly JournalEvent[]): JournalEvent[] {
   return events.map((event) => {
     if (event.type === 'verdict') return { ...event, verdict: migratedVerdict(event.verdict) };
     if (event.type === 'observation' && event.name === 'power-cut') return withExit(event);
+    if (event.type === 'observation' && event.name === rehearsalObservation)
+      return withTimeout(event);
     return event.type === 'fault.injecting' ? withFlaps(withTraits(event), members) : event;
   });
 }
@@ -20,6 +23,14 @@ function withExit(event: JournalEventOf<'observation'>): JournalEventOf<'observa
   const { failure } = event.data;
   if (typeof failure !== 'string') return event;
   return { ...event, data: { hasExited: failure.includes(' exited: '), ...event.data } };
+}
+
+function withTimeout(event: JournalEventOf<'observation'>): JournalEventOf<'observation'> {
+  const { restored } = event.data as { restored?: { write: Record<string, string> } };
+  const reason = restored?.write['reason'];
+  if (restored === undefined || reason === undefined) return event;
+  const write = { isTimeout: reason.startsWith('Timed out'), ...restored.write };
+  return { ...event, data: { ...event.data, restored: { ...restored, write } } };
 }
 
 function withTraits(event: Injecting): Injecting {

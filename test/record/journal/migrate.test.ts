@@ -33,3 +33,12 @@ test.each([
   const cut = { type: 'observation', t: 1, name: 'power-cut', data: { failure } } as const;
   expect(migrated([cut])).toMatchObject([{ data: { hasExited } }]);
 });
+
+test.for([
+  ['Timed out after 30 s waiting for a write', true],
+  ['etcdserver: mvcc: database space exceeded', false],
+] as const)('a rehearsal whose write ended with "%s" timed out: %s', ([reason, isTimeout]) => {
+  const data = { restored: { write: { kind: 'unknown', reason } } };
+  const [event] = migrated([{ type: 'observation', t: 0, name: 'rehearsal', data }]);
+  expect(event).toMatchObject({ data: { restored: { write: { isTimeout } } } });
+});
