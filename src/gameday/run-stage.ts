@@ -36,7 +36,7 @@ export async function runStage(
   const { end, findings } = await performAndSettle(context, stage, shown).catch(
     (error: unknown): Performed => {
       // People who were told of the start wait for an end and a report.
-      const result = `drill failed: ${messageOf(error)}`;
+      const result = `The stage could not run: ${messageOf(error)}`;
       stop.abort(`${shown.title}: ${result}`);
       return { end: { state: 'stopped', result }, findings: [] };
     },

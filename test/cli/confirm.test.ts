@@ -27,5 +27,5 @@ test('warns of links that were not checked, also without a question', async () =
   const members = found.map((each) => ({ ...each, runsAs: '', lacks: {} }));
   const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
   await agree('kill', 'a.yaml', members, { yes: true, 'without-backup': true } as GuestFlags);
-  expect(write.mock.calls.join()).toContain('Warning: Not checked: the connections between');
+  expect(write.mock.calls.join()).toContain('Warning: Not checked: the connections of');
 });

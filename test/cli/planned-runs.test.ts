@@ -33,7 +33,7 @@ test('every combination of drill, size and version is a cell, and each repetitio
 
 test('the name of a cell has the parameters that differ from the defaults', async () => {
   const [run] = await planned(['partition', '--set', 'target=majority', '--set', 'hold=10s']);
-  expect(run?.settled.id).toBe('partition target=majority members=3 etcd=3.7.3');
+  expect(run?.settled.id).toBe('partition target=majority members=3 etcd=3.7.5');
 });
 
 test('a drill that chooses its versions runs once', async () => {

@@ -124,7 +124,7 @@ test('the health of learners is left out, and the check says so', async () => {
 test('says that it could not check the links of members without metrics', async () => {
   const [health] = await pointsOn([{}, {}, {}], [{ drill: 'steady-state' }]);
   expect(health).toEqual({
-    what: expect.stringContaining('(not checked: the connections between members'),
+    what: expect.stringContaining('(not checked: the connections of the members'),
   });
 });
 

@@ -83,7 +83,7 @@ test('a stage that drill cannot start stops the day', async () => {
   });
   expect(day).toMatchObject({
     state: 'stopped',
-    stages: [{ state: 'stopped', result: 'drill failed: spawn ENOMEM' }],
+    stages: [{ state: 'stopped', result: 'The stage could not run: spawn ENOMEM' }],
   });
 });
 
