@@ -1,3 +1,4 @@
+import { stripVTControlCharacters } from 'node:util';
 import { z } from 'zod';
 import type { Engine } from './engine.ts';
 
@@ -23,6 +24,13 @@ export async function followProgress(
   });
   const parsed = events.map((event) => eventSchema.parse(event));
   const failed = parsed.find(({ error, errorDetail }) => (errorDetail ?? error) !== undefined);
-  if (failed) throw new Error(failed.errorDetail?.message ?? failed.error);
+  if (failed) throw new Error(`${failed.errorDetail?.message ?? failed.error}${lastLines(parsed)}`);
   return parsed;
+}
+
+/** The error of a build names only the command and its exit code. The cause is in its output. */
+function lastLines(events: readonly ProgressEvent[]): string {
+  const output = stripVTControlCharacters(events.map(({ stream = '' }) => stream).join('')).trim();
+  if (output === '') return '';
+  return `. Last lines of its output:\n${output.split('\n').slice(-40).join('\n')}`;
 }

@@ -13,3 +13,14 @@ test.for([{ error: 'no space left' }, { errorDetail: { message: 'no space left' 
     await expect(followProgress(engine, stream)).rejects.toThrow('no space left');
   },
 );
+
+test('a build fails with the output that names the cause, without colours', async () => {
+  const events = [
+    { stream: '\u001B[91mE: Unable to locate package a\n\u001B[0m' },
+    { error: 'returned a non-zero code: 100' },
+  ];
+  const stream = Readable.from(events.map((event) => `${JSON.stringify(event)}\n`));
+  await expect(followProgress(engine, stream)).rejects.toThrow(
+    /code: 100\. Last lines of its output:\nE: Unable to locate package a$/,
+  );
+});
