@@ -148,6 +148,17 @@ describe('refuses, with a remedy,', () => {
   });
 });
 
+test('sees `--force-new-cluster` in the variables of a unit', async () => {
+  const sh = (script: string) => docker(['exec', 'staging3', 'sh', '-ec', script]);
+  await sh('echo ETCD_FORCE_NEW_CLUSTER=true >>/etc/default/etcd');
+  const { stdout } = await onHosts('attach', file);
+  // The file stays edited until the next test restarts the member.
+  await sh("sed -i '/FORCE_NEW_CLUSTER/d' /etc/default/etcd");
+  expect(stdout.replaceAll(/\s+/g, ' ')).toContain(
+    'on staging3: its next start has `--force-new-cluster`',
+  );
+});
+
 test('sees a move of the folder that `BindPaths=` mounts', async () => {
   const sh = (script: string) => docker(['exec', 'staging3', 'sh', '-ec', script]);
   const diagnosed = async () => (await onHosts('diagnose', '--on', file, '--quick')).stdout;
@@ -167,7 +178,7 @@ systemctl daemon-reload; systemctl start etcd`);
 });
 
 // Last, because the member loses its data.
-test('systemd repairs the owner of a state folder, but not a move on the host', async () => {
+test('doubts another owner of a state folder, and sees a move on the host', async () => {
   const sh = (script: string) => docker(['exec', 'staging3', 'sh', '-ec', script]);
   const diagnosed = async () =>
     (await onHosts('diagnose', '--on', file, '--quick', '--verbose')).stdout.replaceAll(
@@ -180,9 +191,7 @@ echo '[Service]\nDynamicUser=yes\nStateDirectory=own' >${dropIn}/own.conf
 echo '\nETCD_DATA_DIR=/var/lib/own' >>/etc/default/etcd; systemctl daemon-reload; systemctl start etcd`);
   expect(await diagnosed()).toContain('no sign that a member has lost files');
   await sh('chown -R root: /var/lib/private/own/member');
-  expect(await diagnosed()).toContain('would not come back from a restart');
-  await sh('chown root: /var/lib/private/own');
-  expect(await diagnosed()).toContain('unless what starts it repairs this');
+  expect(await diagnosed()).toContain('belongs to another user');
   await sh('mv /var/lib/private/own /var/lib/private/old');
   expect(await diagnosed()).toContain('was deleted, moved or replaced while it runs');
 });

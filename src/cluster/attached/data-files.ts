@@ -24,6 +24,8 @@ export interface DataFiles {
   readonly freeBytes: number | undefined;
   /** The certificates, keys and authorities that its settings name, and that are not there. */
   readonly missing: readonly string[];
+  /** It does not run as root, and its database belongs to another user. */
+  readonly hasOtherOwner: boolean;
 }
 
 const tlsSettings = ['', 'peer-'].flatMap((side) =>
@@ -51,9 +53,11 @@ for file in "$log"/*.wal "$snap"/*.snap; do
   ! is_open "$file" || echo "held \${file##*/}"
   is_empty "$file" || echo "filled \${file##*/}"
 done
-echo "disk $(stat -fc '%a %f %S %b' "$log/.") $(stat -Lc %u ${proc})"
+user=$(stat -Lc %u ${proc})
+echo "disk $(stat -fc '%a %f %S %b' "$log/.") $user"
+owner=$(stat -Lc %u "$snap/db") && [ "$user" != 0 -a "$user" != "$owner" ] && echo "owner $owner"
 ${printMissing.join('\n')}
-) 2>/dev/null`;
+true ) 2>/dev/null`;
 }
 
 const deletedMark = ' (deleted)';
@@ -80,6 +84,7 @@ export function dataFilesIn(printed: string): DataFiles {
     spare: spareIn(open),
     freeBytes: freeBytesIn(lines('disk')[0] ?? ''),
     missing: [...new Set(lines('missing'))],
+    hasOtherOwner: lines('owner').length > 0,
   };
 }
 
@@ -144,10 +149,11 @@ export type Remarks = Pick<Machine, 'lacksSpareLog' | 'hidesFiles' | 'doubt'>;
 /** Findings that do not show that a restart would fail. A lost spare file is even repaired by one. */
 export function remarksOn(files: DataFiles | undefined): Remarks {
   if (files === undefined) return { hidesFiles: true };
-  const { spare, place, missing } = files;
+  const { spare, place, missing, hasOtherOwner } = files;
   return {
     ...(spare === 'deleted' && { lacksSpareLog: true }),
     ...(place === 'unknown' && { hidesFiles: true }),
+    ...(hasOtherOwner && { doubt: 'its database belongs to another user than its process' }),
     ...(missing.length > 0 && {
       doubt: `drill does not find ${missing.join(' and ')}, which its settings name`,
     }),

@@ -51,21 +51,36 @@ function withDefaults(given: EtcdInvocation): EtcdInvocation {
   }).filter(([name]) => settingOf(given, name) === undefined);
   if (given.file) return { ...given, file: { ...given.file, ...Object.fromEntries(missing) } };
   const flags = missing.map(([name, value]) => `--${name}=${value}`);
-  return { ...given, command: given.command.toSpliced(1, 0, ...flags) };
+  // Even an empty variable conflicts with its flag.
+  const environment = given.environment.filter((each) =>
+    missing.every(([name]) => name !== nameIn(each)),
+  );
+  return { command: given.command.toSpliced(1, 0, ...flags), environment };
 }
 
-/** Discovery needs a network, and a member with data skips it. The trial sets the architecture of its own machine. */
+const leftOut = [
+  // A member with data skips discovery, which needs a network, and is no proxy.
+  'discovery',
+  'discovery-config',
+  'discovery-srv',
+  'proxy',
+  // These depend on the machine.
+  'experimental-memory-mlock',
+  'memory-mlock',
+  'unsupported-arch',
+];
+
 function isLeftOut(name: string, given: EtcdInvocation): boolean {
   const together = ['discovery-token', 'discovery-endpoints'];
   if (together.includes(name)) return together.every((each) => settingOf(given, each));
-  return ['discovery', 'discovery-srv', 'discovery-config', 'unsupported-arch'].includes(name);
+  return leftOut.includes(name);
 }
 
 const secret = /pass|secret|credential|(?:token|user|key)$/;
 const plainValue = /^(?:-?[\d._]+|-?(?:[\d.]+(?:[nuµm]?s|m|h))+|[tfyn]|true|false|yes|no|on|off)$/i;
 /** Settings whose value is one of a few words, which differ between releases. */
 const choice =
-  /^(?:auto-compaction-mode|cipher-suites|discovery-fallback|feature-gates|initial-cluster-state|log-(?:format|level|package-levels|rotation-config-json)|logger|metrics|proxy|tls-m(?:in|ax)-version|v2-deprecation|.*freelist-type)$/;
+  /^(?:auto-compaction-mode|cipher-suites|discovery-fallback|feature-gates|initial-cluster-state|log-(?:format|level|package-levels|rotation-config-json)|logger|metrics|tls-m(?:in|ax)-version|v2-deprecation|.*freelist-type)$/;
 
 const files = [
   [/^config-file$/, 'etcd.yaml'],
@@ -80,10 +95,10 @@ const files = [
 function standInsFor(given: EtcdInvocation, keepsFiles: boolean) {
   const addresses = loopbackAddresses();
   const standIn = (name: string, value: string): string => {
+    if (name === 'initial-cluster') return alone();
     if (value === '') return value;
     const file = files.find(([pattern]) => pattern.test(name))?.[1];
     if (file !== undefined) return keepsFiles ? value : `${trialFolder}/${file}`;
-    if (name === 'initial-cluster') return alone();
     if (name === 'initial-cluster-state' && value === 'existing') return 'new';
     if (name === 'listen-client-urls') return `${addresses(value.trim())},${probeUrl}`;
     if (name.endsWith('-urls') || name === 'cors') return addresses(value);

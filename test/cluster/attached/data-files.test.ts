@@ -36,6 +36,7 @@ const healthy: DataFiles = {
   spare: 'open',
   freeBytes: 1e9,
   missing: [],
+  hasOtherOwner: false,
 };
 
 describe.runIf(process.platform === 'linux')('the files of a running etcd', () => {
@@ -57,6 +58,13 @@ describe.runIf(process.platform === 'linux')('the files of a running etcd', () =
     ['rm $(wal 2)', { place: 'other', deleted: [expect.stringMatching(/2\.wal$/)] }],
   ])('after `%s`', ([change, found]) => {
     expect(after(change)).toEqual({ ...healthy, freeBytes: expect.any(Number), ...found });
+  });
+
+  test('a database of another user is a doubt', () => {
+    const stat = 'stat() { case $3 in */db) echo 0 ;; *) echo 998 ;; esac; }';
+    expect(remarksOn(after(stat))).toEqual({
+      doubt: 'its database belongs to another user than its process',
+    });
   });
 
   test('a certificate that is gone is a doubt', () => {

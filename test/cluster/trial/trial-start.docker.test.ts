@@ -51,6 +51,8 @@ test.for<[string, string, EtcdInvocation]>([
     'variables, discovery and a rotated log',
     withVariables([
       'ETCD_NAME=m1',
+      'ETCD_INITIAL_CLUSTER=',
+      'ETCD_EXPERIMENTAL_MEMORY_MLOCK=true',
       'ETCD_DISCOVERY_SRV=example.test',
       'ETCD_ENABLE_LOG_ROTATION=true',
       'ETCD_LOG_OUTPUTS=/var/log/etcd/etcd.log',
@@ -58,10 +60,12 @@ test.for<[string, string, EtcdInvocation]>([
     ]),
   ],
   [
-    '3.7.5',
+    '3.5.16',
     'a configuration file',
     withFile({
       name: 'm1',
+      proxy: 'off',
+      'initial-cluster': null,
       'wal-dir': '/mnt/wal',
       'listen-client-urls': 'https://192.0.2.1:2379\n',
       'log-outputs': ['systemd/journal'],
