@@ -2,12 +2,12 @@ import { basename, join, resolve } from 'node:path';
 import { createInterface } from 'node:readline/promises';
 import minorOf from 'semver/functions/minor.js';
 import {
-  isOfAnother,
+  identityOf,
   newestBackup,
   newestFinds,
   oldestBackupMs,
+  whyForeign,
 } from '../backup/take/newest-backup.ts';
-import { hasOtherHistory } from '../backup/take/other-history.ts';
 import { backupsIfAny } from '../backup/take/rotate.ts';
 import { verifyBackup } from '../backup/take/verify-backup.ts';
 import { readClusterFile } from '../cluster/attached/cluster-file.ts';
@@ -169,15 +169,12 @@ export async function requireBackup(
   { backup = 'backups', 'without-backup': isWaived }: Partial<GuestFlags>,
   waiver = 'add `--without-backup` (in a game day, set `backup: false` in the plan)',
 ): Promise<void> {
-  const [member] = members;
-  if (isWaived || member === undefined) return;
+  if (isWaived || members.length === 0) return;
   const folder = resolve(backup);
   const backups = await backupsIfAny(folder);
-  const nowMs = Date.now();
-  const { clusterId } = member.status;
-  const revision = Math.max(...members.map(({ status }) => status.revision));
-  const { lostKeys, staleMembers } =
-    newestFinds(backups, { clusterId, revision, askedMs: nowMs }) ?? {};
+  const cluster = identityOf(members);
+  const { clusterId, revision, askedMs: nowMs } = cluster;
+  const { lostKeys, staleMembers } = newestFinds(backups, cluster) ?? {};
   const damage = lostKeys
     ? lacksKeys(lostKeys)
     : staleMembers &&
@@ -197,13 +194,13 @@ export async function requireBackup(
   const { path, manifest } = newest;
   const ageMs = nowMs - Date.parse(manifest.takenAt);
   if (ageMs > oldestBackupMs) refuse(`The newest backup, ${path}, is ${formatDuration(ageMs)} old`);
-  if (isOfAnother(newest, revision, nowMs))
+  const foreign = await whyForeign(newest, cluster);
+  if (foreign === 'higher-revision')
     refuse(
       `The newest backup, ${path}, ends at revision ${manifest.revision}, but the cluster is at ${revision}: it began anew since, or is another one`,
     );
   await verifyBackup(path);
-  const targets = members.map(({ target }) => target);
-  if (await hasOtherHistory(newest, targets))
+  if (foreign === 'other-data')
     refuse(
       `The newest backup, ${path}, has other data than the cluster had at revision ${manifest.revision}: the cluster was rebuilt or restored since, or is another one`,
     );

@@ -2,7 +2,7 @@ import { accessSync, constants, existsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { openSnapshot } from '../backup/snapshot/open-snapshot.ts';
 import { needsRoot } from '../backup/take/acknowledged.ts';
-import { oldestBackupMs } from '../backup/take/newest-backup.ts';
+import { oldestBackupMs, identityOf } from '../backup/take/newest-backup.ts';
 import { backupsIfAny, type KeptBackup } from '../backup/take/rotate.ts';
 import {
   requireExternal,
@@ -22,7 +22,7 @@ import { formatDuration } from '../lib/duration.ts';
 import { messageOf } from '../lib/errors.ts';
 import { checkConditions, checkSettling } from './check-conditions.ts';
 import { startHeartbeat } from './heartbeat.ts';
-import { identityOf, requireNewest } from './choose-backup.ts';
+import { requireNewest } from './choose-backup.ts';
 import { type Plan, type Stage, stageTitle } from './plan.ts';
 import type { Precondition } from './precondition.ts';
 import { requireEtcd } from './require-etcd.ts';

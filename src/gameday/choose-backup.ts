@@ -8,7 +8,6 @@ import {
   withSubfolders,
 } from '../backup/take/newest-backup.ts';
 import { backupsIfAny, type KeptBackup } from '../backup/take/rotate.ts';
-import type { IdentifiedMember } from '../cluster/attached/identify-members.ts';
 import { DrillError, exitCode } from '../lib/errors.ts';
 import { amount } from '../lib/format.ts';
 
@@ -134,16 +133,6 @@ async function refuseUnknown(
       exitCode.inconclusive,
     );
 }
-
-/** What tells which backups are of a cluster; without members, none is. */
-export const identityOf = (
-  members: readonly Pick<IdentifiedMember, 'status' | 'target'>[],
-): Identity => ({
-  clusterId: members[0]?.status.clusterId ?? '',
-  revision: Math.max(0, ...members.map(({ status }) => status.revision)),
-  askedMs: Date.now(),
-  targets: members.map(({ target }) => target),
-});
 
 /**
  * The newest complete backup of the cluster. On a day that starts its own cluster, teams also rehearse the backups of

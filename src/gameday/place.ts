@@ -1,8 +1,7 @@
-import type { Identity } from '../backup/take/newest-backup.ts';
+import { type Identity, identityOf } from '../backup/take/newest-backup.ts';
 import { readClusterFile } from '../cluster/attached/cluster-file.ts';
 import { type IdentifiedMember, identifyMembers } from '../cluster/attached/identify-members.ts';
 import { readQuota } from '../cluster/metrics.ts';
-import { identityOf } from './choose-backup.ts';
 import type { Plan } from './plan.ts';
 
 /** Where the stages of a day run. */

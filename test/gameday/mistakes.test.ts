@@ -3,7 +3,7 @@ import { join, resolve } from 'node:path';
 import { expect, test, vi } from 'vitest';
 import { checkOwnCluster } from '../../src/gameday/check-plan.ts';
 import { findMistakes, zoneProblem } from '../../src/gameday/find-mistakes.ts';
-import { identityOf } from '../../src/gameday/choose-backup.ts';
+import { identityOf } from '../../src/backup/take/newest-backup.ts';
 import type { Place } from '../../src/gameday/place.ts';
 import { wordsOf } from '../../src/gameday/stage-words.ts';
 import { type Plan, planSchema } from '../../src/gameday/plan.ts';

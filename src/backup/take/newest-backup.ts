@@ -44,15 +44,37 @@ export interface Identity {
   readonly targets: readonly EtcdTarget[];
 }
 
+/** What tells which backups are of a cluster; without members, none is. */
+export const identityOf = (
+  members: readonly {
+    readonly status: { readonly clusterId: string; readonly revision: number };
+    readonly target: EtcdTarget;
+  }[],
+): Identity => ({
+  clusterId: members[0]?.status.clusterId ?? '',
+  revision: Math.max(0, ...members.map(({ status }) => status.revision)),
+  askedMs: Date.now(),
+  targets: members.map(({ target }) => target),
+});
+
 /** The newest complete backup of a cluster. If it began anew since, older ones are not of it either. */
 export async function newestOf(
   backups: readonly KeptBackup[],
-  { clusterId, revision, askedMs, targets }: Identity,
-  nowMs = askedMs,
+  cluster: Identity,
+  nowMs = cluster.askedMs,
 ): Promise<KeptBackup | undefined> {
-  const newest = newestBackup(backups, nowMs, clusterId);
-  if (newest === undefined || isOfAnother(newest, revision, askedMs)) return undefined;
-  return (await hasOtherHistory(newest, targets)) ? undefined : newest;
+  const newest = newestBackup(backups, nowMs, cluster.clusterId);
+  if (newest === undefined) return undefined;
+  return (await whyForeign(newest, cluster)) === undefined ? newest : undefined;
+}
+
+/** What shows that a backup with the id of a cluster is of another one, or from before a restore. */
+export async function whyForeign(
+  backup: KeptBackup,
+  { revision, askedMs, targets }: Identity,
+): Promise<'higher-revision' | 'other-data' | undefined> {
+  if (isOfAnother(backup, revision, askedMs)) return 'higher-revision';
+  return (await hasOtherHistory(backup, targets)) ? 'other-data' : undefined;
 }
 
 /** The same without damaged files. One that this user may not read counts by its manifest. */
