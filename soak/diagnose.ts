@@ -1,6 +1,6 @@
 import { randomInt } from 'node:crypto';
 import { join } from 'node:path';
-import { type Diagnosis, speedRules } from '../src/etcd/diagnosis/diagnose.ts';
+import { type Diagnosis, speedRules } from '../src/diagnosis/diagnose.ts';
 import { drill, startDrill } from '../test/fixtures/drill.ts';
 import { type LoadedCluster, startLoadedCluster } from '../test/fixtures/docker/loaded-cluster.ts';
 import { openResults } from './results.ts';

@@ -177,7 +177,7 @@ export { switchAuth } from './etcd/enable-auth.ts';
 export { supports } from './etcd/releases/features.ts';
 export { hasFlaw } from './etcd/releases/releases.ts';
 export { restoreTool, usualBump } from './etcd/restore-tool.ts';
-export { pathOf } from './etcd/upgrade/versions.ts';
+export { pathOf } from './etcd/releases/upgrade-path.ts';
 
 // Helpers
 export { formatDuration } from './lib/duration.ts';

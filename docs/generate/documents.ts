@@ -5,7 +5,7 @@ import { runJson } from '../../src/report/formats/run-json.ts';
 import { matrixJson } from '../../src/report/matrix/matrix-json.ts';
 import { faultKinds } from '../../src/faults/registry.ts';
 import { everyBuiltIn, loadScenarios } from '../../src/run/load-scenarios.ts';
-import { clusterFile } from '../../src/cluster/attached/cluster-file.ts';
+import { clusterFile } from '../../src/cluster/external/cluster-file.ts';
 import { cliPage } from './cli.ts';
 import { composeFile } from './compose.ts';
 import { drillsPage } from './drills.ts';

@@ -1,4 +1,4 @@
-import { describeExternal } from '../../src/cluster/attached/limits.ts';
+import { describeExternal } from '../../src/cluster/external/limits.ts';
 import type { FaultFamily, FaultKind } from '../../src/faults/define-fault.ts';
 import { table } from './markdown.ts';
 import { parameterTable } from './parameters.ts';

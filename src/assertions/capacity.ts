@@ -1,6 +1,6 @@
 import { median } from 'simple-statistics';
 import { z } from 'zod';
-import { retentionSeconds } from '../etcd/diagnosis/retention.ts';
+import { retentionSeconds } from '../etcd/go-duration.ts';
 import { defaultQuotaBytes } from '../etcd/quota.ts';
 import { isExternal } from '../facts/external.ts';
 import { faultsOf } from '../facts/faults.ts';

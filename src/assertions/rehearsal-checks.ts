@@ -3,7 +3,7 @@ import { recoveriesOf, recoveryTimeMs } from '../facts/steps.ts';
 import type { RecordedRun } from '../record/journal/recorded-run.ts';
 import { type Rehearsal, rehearsalOf } from '../record/rehearsal.ts';
 import { bytes, count, duration, instant, quantity, amount } from '../lib/format.ts';
-import { lacksKeys } from '../report/lacks-keys.ts';
+import { lacksKeys } from '../facts/lacks-keys.ts';
 import { type Assertion, defineCheck, type Findings, measurement } from './assertion.ts';
 import { isAboutUser } from './evidence/exit-reason.ts';
 

@@ -1,5 +1,5 @@
 import { resolveSrv } from 'node:dns/promises';
-import { readClusterFile } from '../cluster/attached/cluster-file.ts';
+import { readClusterFile } from '../cluster/external/cluster-file.ts';
 import type { EtcdTarget } from '../etcd/client.ts';
 import { unixPrefix } from '../etcd/connection.ts';
 import { endpointOf, endpointPattern } from '../etcd/endpoint.ts';

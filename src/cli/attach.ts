@@ -1,22 +1,22 @@
 import { dirname, resolve } from 'node:path';
-import { type ClusterFile, parseClusterFile, readTls } from '../cluster/attached/cluster-file.ts';
-import { findContainers } from '../cluster/attached/find-containers.ts';
+import { type ClusterFile, parseClusterFile, readTls } from '../cluster/external/cluster-file.ts';
+import { findContainers } from '../cluster/external/find-containers.ts';
 import {
   chooseEtcd,
   clientFilesOf,
   clientUrlsOf,
   findHostEtcds,
-} from '../cluster/attached/host-etcd.ts';
-import type { Place } from '../cluster/attached/identify-members.ts';
-import { limitsOf } from '../cluster/attached/limits.ts';
-import { addressOfHost, hostPattern, openHostShell } from '../cluster/attached/ssh.ts';
-import type { SurveyedMember } from '../cluster/attached/survey.ts';
-import { whyNotWrite } from '../cluster/attached/warnings.ts';
+} from '../cluster/external/host-etcd.ts';
+import type { Place } from '../cluster/external/identify-members.ts';
+import { limitsOf } from '../cluster/external/limits.ts';
+import { addressOfHost, hostPattern, openHostShell } from '../cluster/external/ssh.ts';
+import type { SurveyedMember } from '../cluster/external/survey.ts';
+import { whyNotWrite } from '../cluster/external/warnings.ts';
 import { connectEngine } from '../docker/connect-engine.ts';
 import { fromHome } from '../docker/home-folder.ts';
 import type { EtcdTarget } from '../etcd/client.ts';
-import type { Login } from '../etcd/diagnosis/commands.ts';
-import { askForAccess } from '../etcd/diagnosis/read-access.ts';
+import type { Login } from '../diagnosis/commands.ts';
+import { askForAccess } from '../etcd/read-access.ts';
 import { firstToAnswer } from '../etcd/find-members.ts';
 import { faultKinds } from '../faults/registry.ts';
 import { quoted } from '../lib/advice.ts';

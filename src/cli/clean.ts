@@ -1,7 +1,7 @@
-import { detachStrayDisks } from '../cluster/pods/detach-disks.ts';
-import { type RunOnEngine, listRuns } from '../cluster/pods/list-runs.ts';
-import { removeProbes } from '../cluster/pods/remove-probes.ts';
-import { type Removed, removeRun } from '../cluster/pods/remove-run.ts';
+import { detachStrayDisks } from '../cluster/started/detach-disks.ts';
+import { type RunOnEngine, listRuns } from '../cluster/started/list-runs.ts';
+import { removeProbes } from '../cluster/started/remove-probes.ts';
+import { type Removed, removeRun } from '../cluster/started/remove-run.ts';
 import { connectEngine } from '../docker/connect-engine.ts';
 import { command } from './command.ts';
 import { findRun } from './find-run.ts';

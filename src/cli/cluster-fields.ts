@@ -1,4 +1,4 @@
-import { settingIn, splitGates } from '../cluster/pods/flags.ts';
+import { settingIn, splitGates } from '../cluster/started/flags.ts';
 import { type ClusterSpecInput, parseClusterSpec } from '../cluster/spec.ts';
 import { DrillError } from '../lib/errors.ts';
 

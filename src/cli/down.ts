@@ -1,5 +1,5 @@
-import { type RunOnEngine, listRuns } from '../cluster/pods/list-runs.ts';
-import { removeRun } from '../cluster/pods/remove-run.ts';
+import { type RunOnEngine, listRuns } from '../cluster/started/list-runs.ts';
+import { removeRun } from '../cluster/started/remove-run.ts';
 import { connectEngine } from '../docker/connect-engine.ts';
 import { command } from './command.ts';
 import { findRun } from './find-run.ts';

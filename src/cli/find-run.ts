@@ -1,5 +1,5 @@
 import { statSync } from 'node:fs';
-import type { RunOnEngine } from '../cluster/pods/list-runs.ts';
+import type { RunOnEngine } from '../cluster/started/list-runs.ts';
 import { DrillError } from '../lib/errors.ts';
 import { isNear, nearest } from '../lib/parameters.ts';
 

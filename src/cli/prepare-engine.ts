@@ -1,10 +1,10 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { withNetwork } from '../cluster/pods/network.ts';
+import { withNetwork } from '../cluster/started/network.ts';
 import type { Announce, Engine, EtcdImage } from '../docker/engine.ts';
 import { ensureEngine } from '../docker/ensure-engine.ts';
 import { ensureToolbox } from '../docker/images/ensure-toolbox.ts';
 import { compileAhead } from '../docker/images/from-go.ts';
-import { listRuns } from '../cluster/pods/list-runs.ts';
+import { listRuns } from '../cluster/started/list-runs.ts';
 import { warnings } from './screen.ts';
 import { resolveEtcdImage } from '../docker/images/resolve-etcd-image.ts';
 import type { DrillRun } from '../run/drill-run.ts';

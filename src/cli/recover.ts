@@ -13,7 +13,7 @@ import { findSplit } from '../etcd/split-cluster.ts';
 import { verifyBackup } from '../backup/take/verify-backup.ts';
 import { byCluster } from '../etcd/by-cluster.ts';
 import { type EtcdClient, type EtcdTarget, openClient } from '../etcd/client.ts';
-import type { Login } from '../etcd/diagnosis/commands.ts';
+import type { Login } from '../diagnosis/commands.ts';
 import { endpointText } from '../etcd/endpoint.ts';
 import { EtcdError } from '../etcd/error.ts';
 import type { Silence } from '../etcd/explain-silence.ts';

@@ -7,7 +7,7 @@ import { releaseOf } from '../backup/restore/release-of.ts';
 import { openSnapshot } from '../backup/snapshot/open-snapshot.ts';
 import { refuseNewer } from '../backup/snapshot/refuse-newer.ts';
 import { readManifest } from '../backup/take/manifest.ts';
-import { withNetwork } from '../cluster/pods/network.ts';
+import { withNetwork } from '../cluster/started/network.ts';
 import { ensureEngine } from '../docker/ensure-engine.ts';
 import { ensureToolbox } from '../docker/images/ensure-toolbox.ts';
 import { resolveEtcdImage } from '../docker/images/resolve-etcd-image.ts';

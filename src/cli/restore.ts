@@ -14,7 +14,7 @@ import { printSteps } from '../docker/setup/print-steps.ts';
 import { readEndpoints } from './access.ts';
 import { command } from './command.ts';
 import { interruptSignal } from './interrupt.ts';
-import { kubernetesProcedure } from './restore/kubernetes/procedure.ts';
+import { kubernetesProcedure } from './restore/kubernetes-procedure.ts';
 import { doneLines, planLines } from './restore/plan-lines.ts';
 import { readBump } from './restore/read-bump.ts';
 import { readToken } from './restore/read-token.ts';

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
-import { sidecarEngineFor } from '../cluster/attached/sidecar-engine.ts';
-import type { SurveyedMember } from '../cluster/attached/survey.ts';
+import { sidecarEngineFor } from '../cluster/external/sidecar-engine.ts';
+import type { SurveyedMember } from '../cluster/external/survey.ts';
 import { DrillError } from '../lib/errors.ts';
 import { loadConfig } from '../run/config.ts';
 import { tellFaults } from '../run/run-cell.ts';

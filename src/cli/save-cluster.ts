@@ -1,8 +1,8 @@
 import { existsSync, realpathSync, statSync } from 'node:fs';
 import { dirname, relative, resolve } from 'node:path';
 import { stringify } from 'yaml';
-import { type ClusterFile, parseClusterFile } from '../cluster/attached/cluster-file.ts';
-import type { Place } from '../cluster/attached/identify-members.ts';
+import { type ClusterFile, parseClusterFile } from '../cluster/external/cluster-file.ts';
+import type { Place } from '../cluster/external/identify-members.ts';
 import { endpointOf, endpointText } from '../etcd/endpoint.ts';
 import { DrillError, messageOf } from '../lib/errors.ts';
 import { makeFolder } from '../lib/private-folder.ts';

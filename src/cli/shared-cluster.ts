@@ -10,25 +10,25 @@ import {
 } from '../backup/take/newest-backup.ts';
 import { backupsIfAny } from '../backup/take/rotate.ts';
 import { verifyBackup } from '../backup/take/verify-backup.ts';
-import { readClusterFile } from '../cluster/attached/cluster-file.ts';
+import { readClusterFile } from '../cluster/external/cluster-file.ts';
 import { settingOf } from '../etcd/settings.ts';
-import { requireExternal } from '../cluster/attached/guard-faults.ts';
+import { requireExternal } from '../cluster/external/guard-faults.ts';
 import {
   type IdentifiedMember,
   identifyMembers,
   type Place,
-} from '../cluster/attached/identify-members.ts';
-import { timeoutsOf } from '../cluster/attached/member-timeouts.ts';
-import { type SurveyedMember, survey } from '../cluster/attached/survey.ts';
-import { requireLinks, warningsFor, whyNotWrite } from '../cluster/attached/warnings.ts';
+} from '../cluster/external/identify-members.ts';
+import { timeoutsOf } from '../cluster/external/member-timeouts.ts';
+import { type SurveyedMember, survey } from '../cluster/external/survey.ts';
+import { requireLinks, warningsFor, whyNotWrite } from '../cluster/external/warnings.ts';
 import { type ClusterSpec, parseClusterSpec } from '../cluster/spec.ts';
 import { printSteps } from '../docker/setup/print-steps.ts';
-import type { Login } from '../etcd/diagnosis/commands.ts';
+import type { Login } from '../diagnosis/commands.ts';
 import { isSwitchedOn } from '../etcd/is-switched-on.ts';
 import { advice } from '../lib/advice.ts';
 import { formatDuration } from '../lib/duration.ts';
 import { DrillError, exitCode } from '../lib/errors.ts';
-import { lacksKeys } from '../report/lacks-keys.ts';
+import { lacksKeys } from '../facts/lacks-keys.ts';
 import { visible } from '../lib/format.ts';
 import { type Cell, etcdSettings, settled } from '../run/cells.ts';
 import { loginOf } from './diagnose/login.ts';

@@ -1,10 +1,10 @@
 import pTimeout from 'p-timeout';
 import { pino } from 'pino';
 import type { Member } from '../cluster/member.ts';
-import { nameOf } from '../cluster/pods/naming.ts';
-import { removeRun } from '../cluster/pods/remove-run.ts';
-import { withNetwork } from '../cluster/pods/network.ts';
-import { startCluster } from '../cluster/pods/start-cluster.ts';
+import { nameOf } from '../cluster/started/naming.ts';
+import { removeRun } from '../cluster/started/remove-run.ts';
+import { withNetwork } from '../cluster/started/network.ts';
+import { startCluster } from '../cluster/started/start-cluster.ts';
 import { type ClusterSpec, parseClusterSpec } from '../cluster/spec.ts';
 import { ensureEngine } from '../docker/ensure-engine.ts';
 import { ensureToolbox } from '../docker/images/ensure-toolbox.ts';

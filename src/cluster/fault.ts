@@ -1,6 +1,6 @@
 import type { Cut, Delay } from '../record/journal/events.ts';
 import type { FaultTrait } from '../record/journal/fault-traits.ts';
-import type { Need } from './attached/limits.ts';
+import type { Need } from './external/limits.ts';
 import type { Session } from './session.ts';
 
 /**

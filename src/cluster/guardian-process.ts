@@ -1,7 +1,7 @@
 import { createInterface } from 'node:readline';
 import { setTimeout as pause } from 'node:timers/promises';
 import { connectEngine } from '../docker/connect-engine.ts';
-import { removeMarks } from './attached/stop-marks.ts';
+import { removeMarks } from './external/stop-marks.ts';
 
 /** See `guardian.ts`. The input ends when drill ends, however that happens. */
 const attempts = 3600;

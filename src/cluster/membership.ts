@@ -4,7 +4,7 @@ import type { MemberInfo } from '../etcd/admin-answers.ts';
 import { DrillError, exitCode } from '../lib/errors.ts';
 import type { JournalEventOf } from '../record/journal/events.ts';
 import { type Wait, eventually, retryWithin } from '../lib/wait.ts';
-import { namedPeer } from './pods/build-member.ts';
+import { namedPeer } from './started/build-member.ts';
 import type { Member } from './member.ts';
 
 /** A member that is `out` still has its containers, but is not part of the cluster. */

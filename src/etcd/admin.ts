@@ -10,7 +10,7 @@ import {
   statusOf,
 } from './admin-answers.ts';
 import type { EtcdClient } from './client.ts';
-import { readMetrics } from './diagnosis/read-metrics.ts';
+import { readMetrics } from './read-metrics.ts';
 import { EtcdError } from './error.ts';
 import {
   AlarmRequest_AlarmAction,

@@ -2,7 +2,7 @@ import { listed } from '../lib/listed.ts';
 import { openAdmin } from './admin.ts';
 import { type EtcdTarget, openClient } from './client.ts';
 import { findLacking } from './compare-unhashed.ts';
-import { askForAccess } from './diagnosis/read-access.ts';
+import { askForAccess } from './read-access.ts';
 
 /** Why a write could reach only some members: they drop those from a member whose auth revision is behind their own. */
 export async function whyWritesDiverge(

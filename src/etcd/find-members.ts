@@ -5,7 +5,7 @@ import type { MemberInfo, MemberStatus } from './admin-answers.ts';
 import { BrokenCluster } from './broken-cluster.ts';
 import { InAnotherCluster, nameOneCluster, SeveralClusters } from './by-cluster.ts';
 import { type EtcdTarget, openClient } from './client.ts';
-import { startWithAll } from './diagnosis/initial-cluster.ts';
+import { startWithAll } from './initial-cluster.ts';
 import { explainSilence, type Silence } from './explain-silence.ts';
 import {
   type Answer,

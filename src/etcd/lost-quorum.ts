@@ -2,7 +2,7 @@ import { quoted } from '../lib/advice.ts';
 import { type DrillError, messageOf } from '../lib/errors.ts';
 import { BrokenCluster } from './broken-cluster.ts';
 import type { EtcdTarget } from './client.ts';
-import { readMetrics } from './diagnosis/read-metrics.ts';
+import { readMetrics } from './read-metrics.ts';
 import { explainSilence, type Silence, unansweredLogin } from './explain-silence.ts';
 
 /** Like `explainSilence`. Logins fail on a member without a leader, so drill reads that from its metrics. */

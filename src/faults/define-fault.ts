@@ -1,4 +1,4 @@
-import type { Need } from '../cluster/attached/limits.ts';
+import type { Need } from '../cluster/external/limits.ts';
 import type {
   Damage,
   Fault,

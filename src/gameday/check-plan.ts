@@ -8,14 +8,14 @@ import {
   requireExternal,
   requireHealthy,
   requirePossible,
-} from '../cluster/attached/guard-faults.ts';
-import { requireLinks, whyNotWrite } from '../cluster/attached/warnings.ts';
-import type { SurveyedMember } from '../cluster/attached/survey.ts';
+} from '../cluster/external/guard-faults.ts';
+import { requireLinks, whyNotWrite } from '../cluster/external/warnings.ts';
+import type { SurveyedMember } from '../cluster/external/survey.ts';
 import { readHealth } from '../cluster/health.ts';
 import { openClient } from '../etcd/client.ts';
-import type { Login } from '../etcd/diagnosis/commands.ts';
-import { readCluster } from '../etcd/diagnosis/read-cluster.ts';
-import type { ClusterState } from '../etcd/diagnosis/state.ts';
+import type { Login } from '../diagnosis/commands.ts';
+import { readCluster } from '../diagnosis/read-cluster.ts';
+import type { ClusterState } from '../diagnosis/state.ts';
 import { neverStarted } from '../etcd/find-members.ts';
 import { faultNamed } from '../faults/registry.ts';
 import { formatDuration } from '../lib/duration.ts';

@@ -1,7 +1,7 @@
 import { Cron } from 'croner';
 import { numberOf } from '../alerts/prometheus.ts';
 import { comparisonOf } from '../alerts/promql.ts';
-import { requirePossible } from '../cluster/attached/guard-faults.ts';
+import { requirePossible } from '../cluster/external/guard-faults.ts';
 import { parseEtcdRequest } from '../docker/images/etcd-request.ts';
 import { requireBinaries } from '../docker/images/from-directory.ts';
 import { faultNamed } from '../faults/registry.ts';

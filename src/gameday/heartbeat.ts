@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { allowWrites } from '../cluster/attached/lock-cluster.ts';
+import { allowWrites } from '../cluster/external/lock-cluster.ts';
 import { watchOwnStalls } from '../cluster/stalls.ts';
 import { openAdmin } from '../etcd/admin.ts';
 import { whyWritesDiverge } from '../etcd/auth-revisions.ts';

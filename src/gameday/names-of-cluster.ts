@@ -1,4 +1,4 @@
-import { parseClusterFile } from '../cluster/attached/cluster-file.ts';
+import { parseClusterFile } from '../cluster/external/cluster-file.ts';
 import { endpointOf } from '../etcd/endpoint.ts';
 import { DrillError } from '../lib/errors.ts';
 import type { Plan } from './plan.ts';

@@ -1,7 +1,7 @@
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { createAuthority } from '../cluster/pods/authority.ts';
+import { createAuthority } from '../cluster/started/authority.ts';
 import { newToken } from '../lib/page-token.ts';
 import type { Day } from './day.ts';
 import type { Heartbeat } from './heartbeat.ts';

@@ -1,7 +1,7 @@
 import { accessSync, constants } from 'node:fs';
 import { join, relative } from 'node:path';
 import { onlyOwnKeys } from '../backup/rehearse/only-own-keys.ts';
-import { identifyMembers } from '../cluster/attached/identify-members.ts';
+import { identifyMembers } from '../cluster/external/identify-members.ts';
 import { readHealth } from '../cluster/health.ts';
 import { openClient } from '../etcd/client.ts';
 import { requireSameMembers } from '../etcd/same-members.ts';

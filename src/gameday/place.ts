@@ -1,6 +1,6 @@
 import { type Identity, identityOf } from '../backup/take/newest-backup.ts';
-import { readClusterFile } from '../cluster/attached/cluster-file.ts';
-import { type IdentifiedMember, identifyMembers } from '../cluster/attached/identify-members.ts';
+import { readClusterFile } from '../cluster/external/cluster-file.ts';
+import { type IdentifiedMember, identifyMembers } from '../cluster/external/identify-members.ts';
 import { readQuota } from '../cluster/metrics.ts';
 import type { Plan } from './plan.ts';
 

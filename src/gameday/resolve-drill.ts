@@ -1,4 +1,4 @@
-import { parseClusterFile } from '../cluster/attached/cluster-file.ts';
+import { parseClusterFile } from '../cluster/external/cluster-file.ts';
 import { durationMs, durationText } from '../lib/duration.ts';
 import { DrillError, messageOf } from '../lib/errors.ts';
 import { type ParameterTable, readParameters, readValue } from '../lib/parameters.ts';

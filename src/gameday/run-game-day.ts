@@ -1,8 +1,8 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
-import { readClusterFile } from '../cluster/attached/cluster-file.ts';
-import { identifyMembers } from '../cluster/attached/identify-members.ts';
+import { readClusterFile } from '../cluster/external/cluster-file.ts';
+import { identifyMembers } from '../cluster/external/identify-members.ts';
 import { advice } from '../lib/advice.ts';
 import { DrillError, exitCode, messageOf } from '../lib/errors.ts';
 import { drillVersion } from '../lib/version.ts';

@@ -1,8 +1,8 @@
 import { matchesGlob } from 'node:path';
 import type { Cluster } from '../cluster/cluster.ts';
-import { requirePossible } from '../cluster/attached/guard-faults.ts';
-import type { Lacks } from '../cluster/attached/limits.ts';
-import { keepsQuorum } from '../cluster/attached/quorum-guard.ts';
+import { requirePossible } from '../cluster/external/guard-faults.ts';
+import type { Lacks } from '../cluster/external/limits.ts';
+import { keepsQuorum } from '../cluster/external/quorum-guard.ts';
 import type { Fault } from '../cluster/fault.ts';
 import type { Member } from '../cluster/member.ts';
 import { resolveTargets, roles } from '../cluster/targets.ts';

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import type Docker from 'dockerode';
 import type { Member } from '../cluster/member.ts';
-import { type ApiServerContext, startApiServer } from '../cluster/pods/start-api-server.ts';
+import { type ApiServerContext, startApiServer } from '../cluster/started/start-api-server.ts';
 import { DrillError, exitCode } from '../lib/errors.ts';
 import { eventually } from '../lib/wait.ts';
 import {

@@ -1,5 +1,5 @@
 import type { Member } from '../cluster/member.ts';
-import { type PreparedCluster, startedEvent } from '../cluster/pods/start-cluster.ts';
+import { type PreparedCluster, startedEvent } from '../cluster/started/start-cluster.ts';
 import { asJson } from '../record/journal/events.ts';
 import type { Recorder } from './recorder.ts';
 import type { Stage } from './stage.ts';

@@ -1,7 +1,7 @@
-import { activityBetween } from '../etcd/diagnosis/activity.ts';
-import { blankMember, blankState } from '../etcd/diagnosis/blank-state.ts';
-import { diagnose } from '../etcd/diagnosis/diagnose.ts';
-import type { MemberState } from '../etcd/diagnosis/state.ts';
+import { activityBetween } from '../diagnosis/activity.ts';
+import { blankMember, blankState } from '../diagnosis/blank-state.ts';
+import { diagnose } from '../diagnosis/diagnose.ts';
+import type { MemberState } from '../diagnosis/state.ts';
 import { faultsOf } from '../facts/faults.ts';
 import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
 

@@ -1,6 +1,9 @@
 import type { Cluster } from '../cluster/cluster.ts';
 import type { Member } from '../cluster/member.ts';
-import { type ApiServerContext, createApiCredentials } from '../cluster/pods/start-api-server.ts';
+import {
+  type ApiServerContext,
+  createApiCredentials,
+} from '../cluster/started/start-api-server.ts';
 import { docker, isGone, unlessDone } from '../docker/docker-errors.ts';
 import { allSettled } from '../lib/all-settled.ts';
 import { begin } from '../lib/begin.ts';

@@ -1,5 +1,5 @@
 import type { Assertion } from '../assertions/assertion.ts';
-import type { NamedFault } from '../cluster/attached/limits.ts';
+import type { NamedFault } from '../cluster/external/limits.ts';
 import type { ClusterSpecInput } from '../cluster/spec.ts';
 import type { EtcdTarget } from '../etcd/client.ts';
 import type { LoadSpecInput } from '../load/spec.ts';

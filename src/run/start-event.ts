@@ -1,5 +1,5 @@
 import { isBuiltIn } from '../assertions/registry.ts';
-import { timeoutsOf } from '../cluster/attached/member-timeouts.ts';
+import { timeoutsOf } from '../cluster/external/member-timeouts.ts';
 import { sizeWarning } from '../cluster/spec.ts';
 import type { Engine } from '../docker/engine.ts';
 import { formatDuration } from '../lib/duration.ts';

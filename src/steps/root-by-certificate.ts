@@ -1,6 +1,6 @@
 import { type Cluster, withElection } from '../cluster/cluster.ts';
 import type { Member } from '../cluster/member.ts';
-import { createAuthority } from '../cluster/pods/authority.ts';
+import { createAuthority } from '../cluster/started/authority.ts';
 import { accessFolder } from '../cluster/tls-flags.ts';
 import { openAdmin } from '../etcd/admin.ts';
 import { type EtcdClient, type EtcdTarget, openClient } from '../etcd/client.ts';

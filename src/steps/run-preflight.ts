@@ -1,9 +1,9 @@
 import minorOf from 'semver/functions/minor.js';
 import type { Member } from '../cluster/member.ts';
-import { lookAt } from '../etcd/diagnosis/read-state.ts';
-import type { ClusterState } from '../etcd/diagnosis/state.ts';
-import { preflight } from '../etcd/upgrade/preflight.ts';
-import type { Refusal } from '../etcd/upgrade/rule.ts';
+import { lookAt } from '../diagnosis/read-state.ts';
+import type { ClusterState } from '../diagnosis/state.ts';
+import { preflight } from '../diagnosis/upgrade/preflight.ts';
+import type { Refusal } from '../diagnosis/upgrade/rule.ts';
 import { DrillError, exitCode } from '../lib/errors.ts';
 import { eventually } from '../lib/wait.ts';
 import { awaitVersion, type Pace, leaderLast } from './upgrade-cluster.ts';

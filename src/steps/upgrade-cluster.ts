@@ -3,7 +3,7 @@ import minorOf from 'semver/functions/minor.js';
 import type { Member } from '../cluster/member.ts';
 import type { Duration } from '../lib/duration.ts';
 import { DrillError, exitCode, messageOf } from '../lib/errors.ts';
-import { type MemberVersion, readVersion } from '../etcd/diagnosis/read-version.ts';
+import { type MemberVersion, readVersion } from '../etcd/read-version.ts';
 import { eventually } from '../lib/wait.ts';
 import { type Ending, type UpgradeStage, upgradeMember } from './upgrade-member.ts';
 

@@ -1,7 +1,7 @@
 import type { Member } from '../cluster/member.ts';
-import type { RunIdentity } from '../cluster/pods/naming.ts';
-import { apiPort } from '../cluster/pods/sidecar.ts';
-import { createApiCredentials } from '../cluster/pods/start-api-server.ts';
+import type { RunIdentity } from '../cluster/started/naming.ts';
+import { apiPort } from '../cluster/started/sidecar.ts';
+import { createApiCredentials } from '../cluster/started/start-api-server.ts';
 import type { Session } from '../cluster/session.ts';
 import type { Engine } from '../docker/engine.ts';
 import { quoted } from '../lib/advice.ts';

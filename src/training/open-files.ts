@@ -1,5 +1,5 @@
 import { staleMembers } from '../backup/restore/stale-members.ts';
-import { type DataFiles, dataFilesIn, printDataFiles } from '../cluster/attached/data-files.ts';
+import { type DataFiles, dataFilesIn, printDataFiles } from '../cluster/external/data-files.ts';
 import type { Member } from '../cluster/member.ts';
 import { withFlags } from '../etcd/settings.ts';
 import { bytes } from '../lib/format.ts';

@@ -3,7 +3,7 @@ import { Readable } from 'node:stream';
 import type Docker from 'dockerode';
 import { pack } from 'tar-stream';
 import type { Member } from '../cluster/member.ts';
-import { type RunIdentity, labelsFor, nameOf } from '../cluster/pods/naming.ts';
+import { type RunIdentity, labelsFor, nameOf } from '../cluster/started/naming.ts';
 import { copyPrograms } from '../docker/copy-programs.ts';
 import { docker } from '../docker/docker-errors.ts';
 import type { Engine } from '../docker/engine.ts';

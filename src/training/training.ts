@@ -4,7 +4,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type Docker from 'dockerode';
 import pTimeout from 'p-timeout';
 import { pino } from 'pino';
-import { startCluster } from '../cluster/pods/start-cluster.ts';
+import { startCluster } from '../cluster/started/start-cluster.ts';
 import { openSession } from '../cluster/session.ts';
 import { parseClusterSpec } from '../cluster/spec.ts';
 import type { Announce, Engine, EtcdImage } from '../docker/engine.ts';

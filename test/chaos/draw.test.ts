@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { type Draw, combinationsOf, drawSequence, timesWithin } from '../../src/chaos/draw.ts';
 import { possibleOn, repertoire } from '../../src/chaos/repertoire.ts';
-import { guarded } from '../../src/cluster/attached/guard-faults.ts';
+import { guarded } from '../../src/cluster/external/guard-faults.ts';
 import { seededRandom } from '../../src/lib/random.ts';
 import { action } from '../../src/record/sequence.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { drillsFor } from '../../src/cli/attach.ts';
-import type { SurveyedMember } from '../../src/cluster/attached/survey.ts';
+import type { SurveyedMember } from '../../src/cluster/external/survey.ts';
 
 const member = { name: 'm1', lacks: {}, info: { isLearner: false } } as unknown as SurveyedMember;
 

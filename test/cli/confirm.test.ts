@@ -2,7 +2,7 @@ import { PassThrough } from 'node:stream';
 import { afterEach, expect, test, vi } from 'vitest';
 import type { GuestFlags } from '../../src/cli/run-flags.ts';
 import { agree } from '../../src/cli/shared-cluster.ts';
-import { identifyMembers } from '../../src/cluster/attached/identify-members.ts';
+import { identifyMembers } from '../../src/cluster/external/identify-members.ts';
 import { startFakeMembers } from '../fixtures/fake-members.ts';
 
 afterEach(() => vi.restoreAllMocks());

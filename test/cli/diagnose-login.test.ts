@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { diagnosisText } from '../../src/cli/diagnose/diagnosis-text.ts';
 import { loginOf } from '../../src/cli/diagnose/login.ts';
-import { drillCommand, etcdctl } from '../../src/etcd/diagnosis/commands.ts';
+import { drillCommand, etcdctl } from '../../src/diagnosis/commands.ts';
 import { member } from '../fixtures/cluster-state.ts';
 import { temporaryFolder, written } from '../fixtures/snapshots.ts';
 

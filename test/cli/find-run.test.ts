@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { findRun } from '../../src/cli/find-run.ts';
-import type { RunOnEngine } from '../../src/cluster/pods/list-runs.ts';
+import type { RunOnEngine } from '../../src/cluster/started/list-runs.ts';
 import { drillHere } from '../fixtures/drill.ts';
 import { temporaryFolder, written } from '../fixtures/snapshots.ts';
 

@@ -7,7 +7,7 @@ import { liveKeys } from '../../src/backup/snapshot/revisions.ts';
 import { openSnapshotFile } from '../../src/backup/snapshot/snapshot-file.ts';
 import type { Manifest } from '../../src/backup/take/manifest.ts';
 import { requireBackup } from '../../src/cli/shared-cluster.ts';
-import type { IdentifiedMember } from '../../src/cluster/attached/identify-members.ts';
+import type { IdentifiedMember } from '../../src/cluster/external/identify-members.ts';
 import { RangeRequestSchema, RangeResponseSchema } from '../../src/etcd/proto/etcd_pb.js';
 import { answer, type FakeAnswer, startFakeEtcd } from '../fixtures/fake-etcd.ts';
 import { goldenSnapshot, temporaryFolder, written } from '../fixtures/snapshots.ts';

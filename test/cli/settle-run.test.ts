@@ -7,7 +7,7 @@ import { readFlags } from '../../src/cli/flags.ts';
 import { type RunFlags, runFlags } from '../../src/cli/run-flags.ts';
 import { seedOfPipeline, settleRun } from '../../src/cli/settle-run.ts';
 import { flagsAbout } from '../../src/cli/shared-cluster.ts';
-import type { IdentifiedMember } from '../../src/cluster/attached/identify-members.ts';
+import type { IdentifiedMember } from '../../src/cluster/external/identify-members.ts';
 
 let folder: string;
 let mixed: string;

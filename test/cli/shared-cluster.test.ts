@@ -7,7 +7,7 @@ import { pipeline } from 'node:stream';
 import { createServer } from 'node:tls';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { ignoredSettings } from '../../src/cli/shared-cluster.ts';
-import { createAuthority } from '../../src/cluster/pods/authority.ts';
+import { createAuthority } from '../../src/cluster/started/authority.ts';
 import {
   AlarmResponseSchema,
   AlarmType,

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { createAuthority } from '../../src/cluster/pods/authority.ts';
+import { createAuthority } from '../../src/cluster/started/authority.ts';
 import { startSingleEtcd } from '../fixtures/docker/single-etcd.ts';
 import { drill } from '../fixtures/drill.ts';
 import { temporaryFolder, written } from '../fixtures/snapshots.ts';

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import * as result from '../../src/cli/upgrade/result-text.ts';
-import * as diagnosis from '../../src/etcd/diagnosis/diagnose.ts';
+import * as diagnosis from '../../src/diagnosis/diagnose.ts';
 import {
   type FlatMember,
   type FlatState,
   migrateState,
-} from '../../src/etcd/diagnosis/migrate-state.ts';
+} from '../../src/diagnosis/migrate-state.ts';
 import { drillHere } from '../fixtures/drill.ts';
 
 const started = { state: 'started', memberId: '1', revision: 1 } as const;

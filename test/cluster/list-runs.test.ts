@@ -1,6 +1,6 @@
 import { PassThrough } from 'node:stream';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { listRuns } from '../../src/cluster/pods/list-runs.ts';
+import { listRuns } from '../../src/cluster/started/list-runs.ts';
 import { type Engine, labels } from '../../src/docker/engine.ts';
 
 test('does not wait for minutes for the shell of another run', async () => {

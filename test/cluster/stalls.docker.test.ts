@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import { startHelper } from '../../src/cluster/pods/helper.ts';
-import { removeRun } from '../../src/cluster/pods/remove-run.ts';
+import { startHelper } from '../../src/cluster/started/helper.ts';
+import { removeRun } from '../../src/cluster/started/remove-run.ts';
 import { openSession } from '../../src/cluster/session.ts';
 import { stallsFile, watchStalls } from '../../src/cluster/stalls.ts';
 import { connectEngine } from '../../src/docker/connect-engine.ts';

@@ -1,5 +1,5 @@
 import { afterEach, expect, test, vi } from 'vitest';
-import { readTls } from '../../src/cluster/attached/cluster-file.ts';
+import { readTls } from '../../src/cluster/external/cluster-file.ts';
 import type { ImageContext } from '../../src/docker/images/etcd-image.ts';
 import { fromDirectory } from '../../src/docker/images/from-directory.ts';
 

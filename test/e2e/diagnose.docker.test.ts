@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import type { Diagnosis } from '../../src/etcd/diagnosis/diagnose.ts';
+import type { Diagnosis } from '../../src/diagnosis/diagnose.ts';
 import { openAdmin } from '../../src/etcd/admin.ts';
 import { openClient } from '../../src/etcd/client.ts';
 import { watchEvents } from '../../src/etcd/watch-events.ts';

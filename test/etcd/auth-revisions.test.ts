@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { identifyMembers } from '../../src/cluster/attached/identify-members.ts';
-import { whyNotWrite } from '../../src/cluster/attached/warnings.ts';
+import { identifyMembers } from '../../src/cluster/external/identify-members.ts';
+import { whyNotWrite } from '../../src/cluster/external/warnings.ts';
 import { whyWritesDiverge } from '../../src/etcd/auth-revisions.ts';
 import { startHeartbeat } from '../../src/gameday/heartbeat.ts';
 import { type FakeMember, startFakeMembers } from '../fixtures/fake-members.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { createAuthority } from '../../src/cluster/pods/authority.ts';
+import { createAuthority } from '../../src/cluster/started/authority.ts';
 import type { Tls } from '../../src/etcd/connection.ts';
 import { remedyFor } from '../../src/etcd/explain-silence.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { createAuthority } from '../../src/cluster/pods/authority.ts';
+import { createAuthority } from '../../src/cluster/started/authority.ts';
 import { requireUsableTls } from '../../src/etcd/require-usable-tls.ts';
 
 const nameOf = (part: string): string => `--${part}`;

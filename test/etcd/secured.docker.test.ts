@@ -4,7 +4,7 @@ import { openClient, type EtcdClient, type EtcdTarget } from '../../src/etcd/cli
 import type { Tls } from '../../src/etcd/connection.ts';
 import { snapshot } from '../../src/etcd/snapshot.ts';
 import type { WatchRecord } from '../../src/record/history/operation.ts';
-import { createAuthority } from '../../src/cluster/pods/authority.ts';
+import { createAuthority } from '../../src/cluster/started/authority.ts';
 import { startSingleEtcd, type SingleEtcd } from '../fixtures/docker/single-etcd.ts';
 
 const password = 'correct horse battery staple';

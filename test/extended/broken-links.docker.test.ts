@@ -1,8 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import type { SurveyedMember } from '../../src/cluster/attached/survey.ts';
-import { requireLinks } from '../../src/cluster/attached/warnings.ts';
+import type { SurveyedMember } from '../../src/cluster/external/survey.ts';
+import { requireLinks } from '../../src/cluster/external/warnings.ts';
 import { accessFolder } from '../../src/cluster/tls-flags.ts';
 import { healthy, startPods } from '../fixtures/docker/pods.ts';
 import { drill } from '../fixtures/drill.ts';

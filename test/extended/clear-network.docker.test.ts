@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { clearNetwork } from '../../src/cluster/attached/kept-network.ts';
+import { clearNetwork } from '../../src/cluster/external/kept-network.ts';
 import { connectEngine } from '../../src/docker/connect-engine.ts';
 import { ensureToolbox } from '../../src/docker/images/ensure-toolbox.ts';
 import { runOnce } from '../../src/docker/run-once.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { IdentifiedMember } from '../../src/cluster/attached/identify-members.ts';
-import { survey } from '../../src/cluster/attached/survey.ts';
+import type { IdentifiedMember } from '../../src/cluster/external/identify-members.ts';
+import { survey } from '../../src/cluster/external/survey.ts';
 import { connectEngine } from '../../src/docker/connect-engine.ts';
 import { ensureToolbox } from '../../src/docker/images/ensure-toolbox.ts';
 import { docker } from '../fixtures/docker/docker.ts';

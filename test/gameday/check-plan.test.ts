@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import type { KeptBackup } from '../../src/backup/take/rotate.ts';
-import { type Lacks, lacksOfHost } from '../../src/cluster/attached/limits.ts';
-import type { HostEtcd } from '../../src/cluster/attached/host-etcd.ts';
-import { identifyMembers } from '../../src/cluster/attached/identify-members.ts';
+import { type Lacks, lacksOfHost } from '../../src/cluster/external/limits.ts';
+import type { HostEtcd } from '../../src/cluster/external/host-etcd.ts';
+import { identifyMembers } from '../../src/cluster/external/identify-members.ts';
 import {
   checkOwnCluster,
   checkPlan,

@@ -6,7 +6,7 @@ import { pipeline } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { getCACertificates, setDefaultCACertificates } from 'node:tls';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { createAuthority } from '../../src/cluster/pods/authority.ts';
+import { createAuthority } from '../../src/cluster/started/authority.ts';
 import { notify } from '../../src/gameday/notify.ts';
 import { type Plan, planSchema } from '../../src/gameday/plan.ts';
 

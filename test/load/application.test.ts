@@ -1,6 +1,6 @@
 import { getCACertificates } from 'node:tls';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { createAuthority } from '../../src/cluster/pods/authority.ts';
+import { createAuthority } from '../../src/cluster/started/authority.ts';
 import { AuthenticateResponseSchema, RangeResponseSchema } from '../../src/etcd/proto/etcd_pb.js';
 import { loadStockClient, startApplication, stockOptions } from '../../src/load/application.ts';
 import { answer, startFakeEtcd } from '../fixtures/fake-etcd.ts';

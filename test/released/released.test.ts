@@ -10,7 +10,7 @@ import { injectFlags, settleFault } from '../../src/cli/fault/settle-fault.ts';
 import { readFlags } from '../../src/cli/flags.ts';
 import { runFlags } from '../../src/cli/run-flags.ts';
 import { settleRun } from '../../src/cli/settle-run.ts';
-import { clusterFile } from '../../src/cluster/attached/cluster-file.ts';
+import { clusterFile } from '../../src/cluster/external/cluster-file.ts';
 import { findMistakes } from '../../src/gameday/find-mistakes.ts';
 import { readPlan } from '../../src/gameday/read-plan.ts';
 import type { RunJson } from '../../src/report/formats/run-json.ts';

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
 import { readSavedState, saveState } from '../../src/cli/diagnose/saved-state.ts';
-import { type Diagnosis, diagnose } from '../../src/etcd/diagnosis/diagnose.ts';
+import { type Diagnosis, diagnose } from '../../src/diagnosis/diagnose.ts';
 import { temporaryFolder, written } from '../fixtures/snapshots.ts';
 
 /** `diagnose --save` of 0.3 wrote NAME.json, and `--json` printed NAME.findings.json. */

@@ -2,7 +2,7 @@ import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { listRuns } from '../../src/cluster/pods/list-runs.ts';
+import { listRuns } from '../../src/cluster/started/list-runs.ts';
 import { connectEngine } from '../../src/docker/connect-engine.ts';
 import { docker, faultRules, onEngine } from '../fixtures/docker/docker.ts';
 import { drill, startRun, type Run } from '../fixtures/drill.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { isAfterStart } from '../../src/etcd/diagnosis/edited.ts';
+import { isAfterStart } from '../../src/diagnosis/edited.ts';
 import type { EtcdInvocation } from '../../src/etcd/settings.ts';
 import { parseClusterSpec } from '../../src/cluster/spec.ts';
 import type { DrillRun } from '../../src/run/run-drill.ts';

@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
 import { expect, test } from 'vitest';
-import { createAuthority } from '../../src/cluster/pods/authority.ts';
+import { createAuthority } from '../../src/cluster/started/authority.ts';
 import { tlsFlags } from '../../src/cluster/tls-flags.ts';
 import { objectsRange } from '../../src/load/kubernetes/api.ts';
 import type { Scene } from '../../src/training/exercise.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { dataFilesIn } from '../../src/cluster/attached/data-files.ts';
+import { dataFilesIn } from '../../src/cluster/external/data-files.ts';
 import { problemsOf } from '../../src/training/open-files.ts';
 
 const spare = 'open /wal/0.tmp';

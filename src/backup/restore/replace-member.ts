@@ -1,4 +1,4 @@
-import { replacementOf } from '../../etcd/diagnosis/distribution.ts';
+import { replacementOf } from '../../diagnosis/distribution.ts';
 import { endpointOf, isOwnAddress } from '../../etcd/endpoint.ts';
 import { startAdded } from '../../etcd/start-added.ts';
 import { quoted } from '../../lib/advice.ts';

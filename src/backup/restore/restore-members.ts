@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { allSettled } from '../../lib/all-settled.ts';
-import { namedPeer } from '../../cluster/pods/build-member.ts';
+import { namedPeer } from '../../cluster/started/build-member.ts';
 import { type Cluster, withElection } from '../../cluster/cluster.ts';
 import type { Member } from '../../cluster/member.ts';
 import { DrillError } from '../../lib/errors.ts';

@@ -1,7 +1,7 @@
 import { openAdmin, patientMs } from '../../etcd/admin.ts';
 import type { EtcdClient } from '../../etcd/client.ts';
 import { findLacking, unhashedReader, userEntry } from '../../etcd/compare-unhashed.ts';
-import { askForAccess } from '../../etcd/diagnosis/read-access.ts';
+import { askForAccess } from '../../etcd/read-access.ts';
 import { DrillError, exitCode } from '../../lib/errors.ts';
 import { readUserNames } from '../snapshot/cluster-state.ts';
 import type { SnapshotSummary } from '../snapshot/open-snapshot.ts';

@@ -4,7 +4,7 @@ import { type EtcdClient, openClient } from '../../etcd/client.ts';
 import { InAnotherCluster } from '../../etcd/by-cluster.ts';
 import { compareHashes } from '../../etcd/compare-hashes.ts';
 import { findLacking, mostUsers, unhashedReader, userEntry } from '../../etcd/compare-unhashed.ts';
-import { askForAccess } from '../../etcd/diagnosis/read-access.ts';
+import { askForAccess } from '../../etcd/read-access.ts';
 import type { Silence } from '../../etcd/explain-silence.ts';
 import type { FoundCluster, FoundMember } from '../../etcd/find-members.ts';
 import { hashInTurn, mostHashedBytes } from '../../etcd/hash-in-turn.ts';

@@ -3,7 +3,7 @@ import { cancelDowngrade } from '../../backup/snapshot/refuse-newer.ts';
 import type { Manifest } from '../../backup/take/manifest.ts';
 import { amount } from '../../lib/format.ts';
 import { listed } from '../../lib/listed.ts';
-import { lacksKeys } from '../../report/lacks-keys.ts';
+import { lacksKeys } from '../../facts/lacks-keys.ts';
 
 /** What is wrong with an intact backup or with its cluster, and what to do. Any flaw fails `backup` and `backup verify`. */
 export function flawsOf(

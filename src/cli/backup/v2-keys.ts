@@ -1,5 +1,5 @@
 import type { EtcdTarget } from '../../etcd/client.ts';
-import { askForKeys } from '../../etcd/upgrade/read-v2-keys.ts';
+import { askForKeys } from '../../diagnosis/upgrade/read-v2-keys.ts';
 
 /** etcd leaves the keys of its old API out of snapshots without a word. */
 export async function missingV2Keys(

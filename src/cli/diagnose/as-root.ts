@@ -1,4 +1,4 @@
-import type { ClusterState } from '../../etcd/diagnosis/state.ts';
+import type { ClusterState } from '../../diagnosis/state.ts';
 
 /** The password of another user is in the variables. */
 export function asRoot({ login = [], clusterFile }: ClusterState): string {

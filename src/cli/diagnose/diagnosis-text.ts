@@ -1,6 +1,6 @@
-import { type Diagnosis, type Finding, speedRules } from '../../etcd/diagnosis/diagnose.ts';
-import { answering } from '../../etcd/diagnosis/members.ts';
-import type { ClusterState } from '../../etcd/diagnosis/state.ts';
+import { type Diagnosis, type Finding, speedRules } from '../../diagnosis/diagnose.ts';
+import { answering } from '../../diagnosis/members.ts';
+import type { ClusterState } from '../../diagnosis/state.ts';
 import { listed } from '../../lib/listed.ts';
 import { amount, sentenceCase } from '../../lib/format.ts';
 import { hanging, wrapped } from '../../report/formats/terminal/layout.ts';

@@ -1,6 +1,6 @@
 import { dirname, resolve } from 'node:path';
-import { parseClusterFile } from '../../cluster/attached/cluster-file.ts';
-import type { Login } from '../../etcd/diagnosis/commands.ts';
+import { parseClusterFile } from '../../cluster/external/cluster-file.ts';
+import type { Login } from '../../diagnosis/commands.ts';
 import { fromHere } from '../../lib/from-here.ts';
 import type { AccessFlags } from '../access.ts';
 

@@ -7,8 +7,8 @@ import {
   withSafeTargets,
 } from '../../backup/take/newest-backup.ts';
 import { backupsIn } from '../../backup/take/rotate.ts';
-import type { ReadCluster } from '../../etcd/diagnosis/read-cluster.ts';
-import type { Backups } from '../../etcd/diagnosis/state.ts';
+import type { ReadCluster } from '../../diagnosis/read-cluster.ts';
+import type { Backups } from '../../diagnosis/state.ts';
 
 /** The backups of a cluster that drill began to read at `beganMs`. */
 export async function readBackups(

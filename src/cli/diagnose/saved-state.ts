@@ -1,7 +1,7 @@
 import { chmodSync, statSync, writeFileSync } from 'node:fs';
 import type { z } from 'zod';
-import { flatState, migrateState } from '../../etcd/diagnosis/migrate-state.ts';
-import { type ClusterState, clusterState } from '../../etcd/diagnosis/state.ts';
+import { flatState, migrateState } from '../../diagnosis/migrate-state.ts';
+import { type ClusterState, clusterState } from '../../diagnosis/state.ts';
 import { DrillError, explained } from '../../lib/errors.ts';
 import { readText, sizeLimits } from '../../lib/read-text.ts';
 import { describeIssue } from '../../lib/schema-issue.ts';

@@ -1,5 +1,5 @@
 import gte from 'semver/functions/gte.js';
-import { listRuns } from '../../cluster/pods/list-runs.ts';
+import { listRuns } from '../../cluster/started/list-runs.ts';
 import { findEngine } from '../../docker/connect-engine.ts';
 import { type Engine, labels } from '../../docker/engine.ts';
 import { defaultEtcdVersion, publishedImages } from '../../docker/images/etcd-versions.ts';

@@ -1,13 +1,13 @@
-import { readClusterFile } from '../../cluster/attached/cluster-file.ts';
-import { healAttached } from '../../cluster/attached/heal-attached.ts';
-import { revertRun } from '../../cluster/pods/revert-run.ts';
+import { readClusterFile } from '../../cluster/external/cluster-file.ts';
+import { healAttached } from '../../cluster/external/heal-attached.ts';
+import { revertRun } from '../../cluster/started/revert-run.ts';
 import { registeredFaults } from '../../cluster/leases/revert-faults.ts';
 import { connectEngine } from '../../docker/connect-engine.ts';
 import type { Engine } from '../../docker/engine.ts';
 import { DrillError } from '../../lib/errors.ts';
 import { nearest } from '../../lib/parameters.ts';
 import { command } from '../command.ts';
-import { listRuns } from '../../cluster/pods/list-runs.ts';
+import { listRuns } from '../../cluster/started/list-runs.ts';
 import { findRun, isClusterFile } from '../find-run.ts';
 import { say, warnings } from '../screen.ts';
 import { flag } from '../flag.ts';

@@ -1,12 +1,12 @@
-import { readClusterFile } from '../../cluster/attached/cluster-file.ts';
-import { describeExternal } from '../../cluster/attached/limits.ts';
-import { faultsOnAttached } from '../../cluster/attached/list-faults.ts';
+import { readClusterFile } from '../../cluster/external/cluster-file.ts';
+import { describeExternal } from '../../cluster/external/limits.ts';
+import { faultsOnAttached } from '../../cluster/external/list-faults.ts';
 import { type RegisteredFault, registeredFaults } from '../../cluster/leases/revert-faults.ts';
 import { connectEngine } from '../../docker/connect-engine.ts';
 import type { FaultKind } from '../../faults/define-fault.ts';
 import { faultKinds } from '../../faults/registry.ts';
 import { command, json } from '../command.ts';
-import { listRuns } from '../../cluster/pods/list-runs.ts';
+import { listRuns } from '../../cluster/started/list-runs.ts';
 import { findRun, isClusterFile } from '../find-run.ts';
 import { listing } from '../listing.ts';
 import { print, say, warnings } from '../screen.ts';

@@ -1,6 +1,6 @@
 import { newestOf, identityOf } from '../../backup/take/newest-backup.ts';
 import { backupsIn } from '../../backup/take/rotate.ts';
-import type { SurveyedMember } from '../../cluster/attached/survey.ts';
+import type { SurveyedMember } from '../../cluster/external/survey.ts';
 import { checkOwnCluster, checkPlan, expiryProblem } from '../../gameday/check-plan.ts';
 import { backupNeededAtMs, durationOf } from '../../gameday/estimates.ts';
 import { notify, receiverName } from '../../gameday/notify.ts';

@@ -5,10 +5,10 @@ import type { Flaw } from '../../etcd/releases/known-flaws.ts';
 import { fixesOf, flawsOf, isKnownRelease } from '../../etcd/releases/releases.ts';
 import { type ExitCode, exitCode } from '../../lib/errors.ts';
 import { listed } from '../../lib/listed.ts';
-import { factsOf, type Refusal, type TriedState } from '../../etcd/upgrade/rule.ts';
+import { factsOf, type Refusal, type TriedState } from '../../diagnosis/upgrade/rule.ts';
 import { asRoot } from '../diagnose/as-root.ts';
-import { ignoredSettings } from '../../etcd/upgrade/rules/lost-settings.ts';
-import { type Unchecked, uncheckedFacts } from '../../etcd/upgrade/unchecked.ts';
+import { ignoredSettings } from '../../diagnosis/upgrade/rules/lost-settings.ts';
+import { type Unchecked, uncheckedFacts } from '../../diagnosis/upgrade/unchecked.ts';
 
 /** What `drill upgrade check` prints: reasons against the change, what was not checked, and known flaws. */
 export const resultText = (

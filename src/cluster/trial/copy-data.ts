@@ -3,7 +3,7 @@ import type { Engine } from '../../docker/engine.ts';
 import { runOnce } from '../../docker/run-once.ts';
 import { quoted } from '../../lib/advice.ts';
 import { DrillError } from '../../lib/errors.ts';
-import { confined } from '../pods/confined.ts';
+import { confined } from '../started/confined.ts';
 
 /** The files of a member that drill started. A trial only reads them. */
 export interface TrialData {

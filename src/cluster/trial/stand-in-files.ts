@@ -3,7 +3,7 @@ import { Readable } from 'node:stream';
 import { pack } from 'tar-stream';
 import { stringify } from 'yaml';
 import { type EtcdInvocation, settingOf } from '../../etcd/settings.ts';
-import { createAuthority } from '../pods/authority.ts';
+import { createAuthority } from '../started/authority.ts';
 import { trialFolder } from './stand-ins.ts';
 
 /** A tar with the files that `withStandIns` names. All keys in it are new. */

@@ -1,4 +1,4 @@
-import { peerTrafficOf } from '../../cluster/attached/peer-address.ts';
+import { peerTrafficOf } from '../../cluster/external/peer-address.ts';
 import { FaultNotVerified } from '../../cluster/fault.ts';
 import { portOf } from './iptables-rules.ts';
 import { isDown, type Link } from './member-links.ts';

@@ -1,5 +1,6 @@
 import type { MemberStatus } from '../../etcd/admin-answers.ts';
-import { retentionSeconds, withInterval } from '../../etcd/diagnosis/retention.ts';
+import { withInterval } from '../../diagnosis/retention.ts';
+import { retentionSeconds } from '../../etcd/go-duration.ts';
 import { defaultQuotaBytes } from '../../etcd/quota.ts';
 import { type EtcdInvocation, settingOf } from '../../etcd/settings.ts';
 import { type Exercise, compactNow, reclaimSpace } from '../exercise.ts';

@@ -13,7 +13,7 @@ import {
   SnapshotResponseSchema,
   StatusResponseSchema,
 } from '../../../src/etcd/proto/etcd_pb.js';
-import { createAuthority } from '../../../src/cluster/pods/authority.ts';
+import { createAuthority } from '../../../src/cluster/started/authority.ts';
 import { answer, type FakeAnswer, startFakeEtcd } from '../../fixtures/fake-etcd.ts';
 import { goldenSnapshot, temporaryFolder } from '../../fixtures/snapshots.ts';
 import { withoutLeases } from '../../fixtures/without-leases.ts';

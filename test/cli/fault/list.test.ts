@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { faultsOnHost } from '../../../src/cluster/attached/list-faults.ts';
+import { faultsOnHost } from '../../../src/cluster/external/list-faults.ts';
 import { drillHere } from '../../fixtures/drill.ts';
 import { temporaryFolder } from '../../fixtures/snapshots.ts';
 

@@ -16,11 +16,11 @@ import type { Distribution } from '../../../src/backup/snapshot/kubernetes.ts';
 import {
   kubernetesProcedure,
   procedureLines,
-} from '../../../src/cli/restore/kubernetes/procedure.ts';
-import { readRancher } from '../../../src/cluster/attached/rancher.ts';
-import { readKubeadm } from '../../../src/cli/restore/kubernetes/read-folders.ts';
-import { findServers, serversIn } from '../../../src/cli/restore/kubernetes/read-servers.ts';
-import { hostEtcd } from '../../../src/cli/restore/kubernetes/steps.ts';
+} from '../../../src/cli/restore/kubernetes-procedure.ts';
+import { readRancher } from '../../../src/cluster/external/rancher.ts';
+import { readKubeadm } from '../../../src/backup/restore/kubernetes/read-folders.ts';
+import { findServers, serversIn } from '../../../src/backup/restore/kubernetes/read-servers.ts';
+import { hostEtcd } from '../../../src/backup/restore/kubernetes/steps.ts';
 import type { RestoreFlags } from '../../../src/cli/restore/restore-flags.ts';
 import { DrillError } from '../../../src/lib/errors.ts';
 import { manifest, summary } from '../../fixtures/rehearsal.ts';

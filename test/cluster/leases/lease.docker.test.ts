@@ -11,9 +11,9 @@ import {
   registerUndo,
 } from '../../../src/cluster/leases/lease.ts';
 import { openSession } from '../../../src/cluster/session.ts';
-import { listRuns } from '../../../src/cluster/pods/list-runs.ts';
-import { labelsFor } from '../../../src/cluster/pods/naming.ts';
-import { removeRun } from '../../../src/cluster/pods/remove-run.ts';
+import { listRuns } from '../../../src/cluster/started/list-runs.ts';
+import { labelsFor } from '../../../src/cluster/started/naming.ts';
+import { removeRun } from '../../../src/cluster/started/remove-run.ts';
 import { revertNow, listUndos } from '../../../src/cluster/leases/undo-scripts.ts';
 import { connectEngine } from '../../../src/docker/connect-engine.ts';
 import { ensureToolbox } from '../../../src/docker/images/ensure-toolbox.ts';

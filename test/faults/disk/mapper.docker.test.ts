@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { findMapperMajor } from '../../../src/cluster/pods/device-mapper.ts';
+import { findMapperMajor } from '../../../src/cluster/started/device-mapper.ts';
 import { smallestDiskBytes } from '../../../src/cluster/spec.ts';
 import type { Member } from '../../../src/cluster/member.ts';
 import { connectEngine } from '../../../src/docker/connect-engine.ts';

@@ -1,0 +1,61 @@
+import { quoted } from '../lib/advice.ts';
+import { type Answering, answering, isVoter, whyUnhealthy } from './members.ts';
+import type { ClusterState, MemberState } from './state.ts';
+
+/** What recommended commands need besides an endpoint. */
+export type Login = Pick<
+  ClusterState,
+  'login' | 'lacksRoot' | 'hasVariable' | 'overridden' | 'clusterFile'
+>;
+export type Shell = Login & Pick<ClusterState, 'members'>;
+
+/** Learners refuse almost every command, as does a member without a leader: it comes last. */
+export function takingCommands(shell: Shell): Answering[] {
+  const isSick = (member: MemberState): number => Number(whyUnhealthy(shell, member) !== undefined);
+  return answering(shell)
+    .filter(isVoter)
+    .toSorted((a, b) => isSick(a) - isSick(b));
+}
+
+/** With authentication, etcd always has the user root. */
+const loginOf = ({ login = [], lacksRoot }: Login): readonly string[] =>
+  lacksRoot
+    ? withoutPassword(login.map((word, index) => (login[index - 1] === '--user' ? 'root' : word)))
+    : login;
+
+/** Only drill has this flag: `etcdctl` prompts for the password. */
+const withoutPassword = (login: readonly string[]): string[] =>
+  login.filter((word, index) => ![word, login[index - 1]].includes('--password-file'));
+
+/** For what takes long with a large database: by default, `etcdctl` gives up after 5 s. */
+export const patiently = ['--command-timeout', '10m'];
+
+/** A command that can be pasted. Without `at`, any member that answers will do. */
+export function etcdctl(
+  shell: Shell,
+  words: readonly string[],
+  at: readonly MemberState[] = takingCommands(shell).slice(0, 1),
+): string {
+  const { hasVariable, overridden = [] } = shell;
+  const login = withoutPassword(loginOf(shell));
+  const endpoints = at.flatMap(({ endpoint }) => endpoint || []).join(',');
+  // Its own `etcdctl` uses the v2 API otherwise.
+  const api = answering(shell).some(({ version }) => version.startsWith('3.3.'))
+    ? 'ETCDCTL_API=3 '
+    : '';
+  const program = [...overridden.flatMap((name) => ['-u', name]), 'etcdctl', ...words];
+  const named = endpoints === '' || hasVariable ? [] : ['--endpoints', endpoints];
+  const variable = endpoints !== '' && hasVariable ? `ETCDCTL_ENDPOINTS=${quoted(endpoints)} ` : '';
+  const env = overridden.length > 0 ? 'env ' : '';
+  return api + variable + env + [...program, ...named, ...login].map(quoted).join(' ');
+}
+
+/** The same for a command of drill, `backup --to backups`. With `at`, it goes there, and not to the whole cluster file. */
+export function drillCommand(shell: Shell, words: readonly string[], at?: string): string {
+  const { clusterFile, lacksRoot } = shell;
+  const endpoint = at ?? takingCommands(shell)[0]?.endpoint;
+  const direct = endpoint ? ['--endpoints', endpoint, ...loginOf(shell)] : [];
+  // The file names the user who lacks it.
+  const access = clusterFile === undefined || lacksRoot || at ? direct : ['--on', clusterFile];
+  return ['drill', ...words, ...access].map(quoted).join(' ');
+}
