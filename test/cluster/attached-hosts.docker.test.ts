@@ -59,7 +59,7 @@ test('drills members on hosts through ssh, and leaves nothing there', async () =
     const found = await drill(find, { env });
     return found.exitCode === 0 ? found : undefined;
   });
-  expect(stdout).toMatch(/rack1.* etcd 3\.7\.3 +etcd on rack1/);
+  expect(stdout).toMatch(/rack1.* etcd 3\.7\.5 +etcd on rack1/);
   expect(stdout).toContain('kill and stop are not possible on rack1, rack2 and rack3');
 
   const flags = ['--short', '--on', file, '--yes', '--without-backup'];

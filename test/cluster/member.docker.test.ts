@@ -123,7 +123,7 @@ describe('a member', () => {
 
   test('can be restarted with other flags, and then without them', async () => {
     const states = await keepsAddressAndData(async (m1) => {
-      await m1.restart({ flags: ['--metrics=extensive', '--initial-corrupt-check'] });
+      await m1.restart({ flags: ['--metrics=extensive', '--experimental-initial-corrupt-check'] });
       expect(await commandOf('m1')).toEqual(
         expect.arrayContaining([
           '--metrics=extensive',

@@ -78,7 +78,7 @@ test('drills break a running cluster, while another application loses nothing', 
   const found = await drill(['attach', `compose:${project}`, '--save', file]);
   expect(found.exitCode, found.stderr).toBe(0);
   expect(found.stdout).toMatch(
-    /etcd 1.* [\d.]+:2379 +etcd 3\.7\.3 +container drill-staging-\d+-etcd1-1/,
+    /etcd 1.* [\d.]+:2379 +etcd 3\.7\.5 +container drill-staging-\d+-etcd1-1/,
   );
   const on = ['--on', file, '--yes'];
 
