@@ -2,7 +2,7 @@ import { mkdirSync } from 'node:fs';
 import { execa } from 'execa';
 
 /**
- * `npm run bench:tuning`: repeats every row of `docs/tuning.md` in one go, about 4 min each. The next start continues.
+ * `npm run bench:tuning`: repeats the tuning advice of `docs/measurements.md`, about 4 min a row. The next start continues.
  */
 const rows = [
   '--candidate-set puts=100',

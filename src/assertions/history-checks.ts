@@ -152,7 +152,7 @@ export function historyAssertion(name: PropertyName): Assertion {
 
 /**
  * Every release has it, in one of thousands of new watches, and clients must do without previous values after a
- * compaction anyway. docs/track-record.md explains it.
+ * compaction anyway. docs/etcd-bugs.md explains it.
  */
 const toleratedRace = 'previous-missing-at-start';
 

@@ -35,7 +35,7 @@ const revokes = { nextWithinMs: 3000, allWithinMs: 7000 };
 
 const wrongEvents = ['event-missing', 'event-not-in-log'];
 
-/** Names the known bug of etcd whose pattern one of `findings`, those of all properties, matches; docs/track-record.md has the proofs. */
+/** Names the known bug of etcd whose pattern one of `findings`, those of all properties, matches; docs/etcd-bugs.md describes them. */
 export function knownBugsIn(
   run: RecordedRun,
   findings: readonly BareFinding[],

@@ -14,7 +14,7 @@ const code = 'https://github.com/etcd-io/etcd/blob/v3.7.3/server';
 
 /**
  * Checked against etcd's changelogs and sources, by id: the number of an issue or a pull request, or an advisory.
- * docs/track-record.md tells which of them drill finds.
+ * docs/etcd-bugs.md tells which of them drill finds.
  */
 export const knownFlaws = {
   /** Acknowledged writes are lost or deleted, or members have different data. */
