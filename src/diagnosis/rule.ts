@@ -36,6 +36,9 @@ export interface Judgement {
 /** Judges one thing about a cluster. It reads nothing but the state. */
 export interface Rule<Name extends string = string> {
   readonly name: Name;
+  /** What must be true, in one line. */
+  readonly summary: string;
+  readonly needs: readonly Need[];
   readonly judge: (state: ClusterState) => Judgement;
 }
 
@@ -49,10 +52,11 @@ export type Need = ClusterNeed | MemberNeed;
  */
 export function defineRule<const Name extends string, const N extends Need = never>(rule: {
   readonly name: Name;
+  readonly summary: string;
   readonly needs: readonly N[];
   readonly judge: (state: Having<ClusterState, N>, members: Having<MemberState, N>[]) => Judgement;
 }): Rule<Name> {
-  const { name, needs } = rule;
+  const { needs } = rule;
   function judge(state: ClusterState): Judgement {
     const gaps = unseenIn(state, needs);
     const members = state.members.filter((member) => firstUnseen(member, needs) === undefined);
@@ -60,7 +64,7 @@ export function defineRule<const Name extends string, const N extends Need = nev
     const found = rule.judge(state as Having<ClusterState, N>, members as Having<MemberState, N>[]);
     return { ...found, gaps: [...gaps, ...(found.gaps ?? [])] };
   }
-  return { name, judge };
+  return { ...rule, judge };
 }
 
 const subjects: Readonly<Record<Need, string>> = {

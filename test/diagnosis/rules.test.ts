@@ -39,6 +39,7 @@ test('of members that only told their status, rules pass nothing but the member 
 
 const needing = defineRule({
   name: 'needing',
+  summary: 'The members that have a watch and a machine',
   needs: ['watch', 'machine'],
   judge: (_, members) => ({ passed: members.map(({ name }) => name).join() }),
 });

@@ -16,6 +16,7 @@ import type { ClusterState } from '../state.ts';
 /** An alarm stops the writes of the whole cluster, whoever raised it: after a restore, that member no longer exists. */
 export const activeAlarm = defineRule({
   name: 'active-alarm',
+  summary: 'No alarm (NOSPACE or CORRUPT) stops writes',
   needs: [],
   judge(state) {
     if (state.alarms.length === 0 && !healthy(state).some(isVoter))

@@ -13,6 +13,7 @@ import type { ClusterState, Listed } from '../state.ts';
 /** Many clients replace their endpoints by those in the member list. */
 export const announcedAddress = defineRule({
   name: 'announced-address',
+  summary: 'Clients can use the addresses that members announce',
   needs: [],
   judge(state, members) {
     // With k0s, each serves only the API server on its own machine.

@@ -12,6 +12,7 @@ import type { ClusterState, MemberState } from '../state.ts';
 /** Whether strangers are kept out, by users or by certificates. */
 export const authentication = defineRule({
   name: 'authentication',
+  summary: 'Clients need a login or a certificate',
   needs: [],
   judge(state) {
     const { hasAuth = 'unknown', needsCertificate, withOpenV2 } = state;

@@ -9,6 +9,7 @@ const dayMs = 86_400_000;
 /** Only backups of drill are known, in the folder that was named. */
 export const backup = defineRule({
   name: 'backup',
+  summary: 'A recent backup exists, and is not ahead of the cluster',
   needs: ['backups'],
   judge(state) {
     const backups = state.backups.value;

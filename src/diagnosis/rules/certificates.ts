@@ -23,6 +23,7 @@ const soonMs = 14 * dayMs;
 /** Certificates of members and clients that have expired, or soon will, and those that members or clients refuse. */
 export const certificates = defineRule({
   name: 'certificates',
+  summary: 'Certificates are valid, accepted, and not about to expire',
   needs: ['certificates'],
   judge(state) {
     const all = state.certificates.value;

@@ -6,6 +6,7 @@ const mostMs = 3000;
 /** Leases and Raft need no clock, but logs, tokens and certificates do. */
 export const clocks = defineRule({
   name: 'clocks',
+  summary: 'The clocks of the members agree',
   needs: ['metrics'],
   judge(_, members) {
     const known = members.flatMap(({ name, metrics: { value } }) =>

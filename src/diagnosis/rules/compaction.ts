@@ -13,6 +13,7 @@ const manyRevisions = 10_000;
 /** Without compaction, etcd keeps every revision of every key. API servers of Kubernetes compact every 5 minutes. */
 export const compaction = defineRule({
   name: 'compaction',
+  summary: 'Old revisions are compacted',
   needs: [],
   judge(state, members) {
     const compactor = compactorOf(state);

@@ -5,6 +5,7 @@ import type { MachineFacts } from '../state.ts';
 /** A member keeps working with the files that it has open, so only its machine shows that they are lost. */
 export const dataFiles = defineRule({
   name: 'data-files',
+  summary: 'No member has lost files, or would lose them in a restart',
   needs: ['machine'],
   judge: (state, members) => ({
     problems: members.flatMap(({ name, machine }) => problemOf(name, machine.value) ?? []),

@@ -4,6 +4,7 @@ import { defineRule } from '../rule.ts';
 /** A member answers no client while it defragments its database. */
 export const defragmentation = defineRule({
   name: 'defragmentation',
+  summary: 'No member stops serving to defragment its database',
   needs: ['watch', 'activity'],
   judge: (_, members) => ({
     problems: members

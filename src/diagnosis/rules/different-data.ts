@@ -10,6 +10,7 @@ import type { ClusterState, MemberState } from '../state.ts';
 /** etcd notices this only if corruption checks are enabled. The usual cause: each member was restored from a different backup. */
 export const differentData = defineRule({
   name: 'different-data',
+  summary: 'The voters have the same keys, users and leases',
   needs: [],
   judge(state, members) {
     // The alarm says it already.

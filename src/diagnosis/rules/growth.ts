@@ -37,6 +37,7 @@ interface Forecast extends ReturnType<typeof growthOf> {
 /** When the database will be full, if it goes on growing as while drill watched. */
 export const growth = defineRule({
   name: 'growth',
+  summary: 'The database will not be full soon at its current growth',
   needs: ['watch', 'activity', 'status'],
   judge(state, members) {
     const grown = growthOf(state);

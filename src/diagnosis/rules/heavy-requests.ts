@@ -14,6 +14,7 @@ const busyCores = 0.2;
 /** Reads of many keys at once keep a member from everything else. */
 export const heavyRequests = defineRule({
   name: 'heavy-requests',
+  summary: 'No member is slow because of large reads',
   needs: ['watch', 'activity'],
   judge(state) {
     const watched = watchedIn(state);

@@ -13,6 +13,7 @@ const causes = [defragmentation, heavyRequests, starvedCpu, slowDisk, slowNetwor
 /** Writes wait during each election. */
 export const leaderChanges = defineRule({
   name: 'leader-changes',
+  summary: 'The leader does not change',
   needs: ['watch', 'activity'],
   judge(state, members) {
     // Another rule says why. What is only a warning breaks nothing.

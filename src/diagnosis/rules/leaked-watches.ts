@@ -7,6 +7,7 @@ const leakPerSecond = 10;
 /** etcd keeps a watch until its client closes it. Clients that start open many at once, but then stop. */
 export const leakedWatches = defineRule({
   name: 'leaked-watches',
+  summary: 'No member gains watches steadily',
   needs: ['watch', 'watchGrowth'],
   judge: (_, members) => ({
     problems: members.flatMap(({ name, watchGrowth }): Problem | [] => {

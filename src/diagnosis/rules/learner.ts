@@ -12,6 +12,7 @@ import { peerAddress } from './peer-address.ts';
 /** It neither votes nor counts for the quorum, so it protects nothing. */
 export const learner = defineRule({
   name: 'learner',
+  summary: 'No member is still a learner',
   needs: [],
   judge(state, members) {
     if (!members.some(({ isLearner }) => isLearner)) return { passed: allVote(state) };

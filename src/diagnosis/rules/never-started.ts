@@ -9,6 +9,7 @@ import type { ClusterState, Listed } from '../state.ts';
 /** It counts for the quorum, which a restart of another member may then lose. */
 export const neverStarted = defineRule({
   name: 'never-started',
+  summary: 'Every member in the list has started',
   needs: [],
   judge: (state) => ({
     problems: state.listed.filter(isNew).map((info) => ({

@@ -6,6 +6,7 @@ import type { MemberState } from '../state.ts';
 /** The flag is meant for tests, but it also hides a slow disk, so it ends up in real clusters. */
 export const noFsync = defineRule({
   name: 'no-fsync',
+  summary: 'No member runs with `--unsafe-no-fsync`',
   needs: [],
   judge: (state, members) => ({
     problems: members

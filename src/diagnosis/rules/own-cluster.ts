@@ -11,6 +11,7 @@ import type { ClusterState, MachineFacts, MemberState } from '../state.ts';
  */
 export const ownCluster = defineRule({
   name: 'own-cluster',
+  summary: 'No member would start a separate cluster after a restart',
   needs: [],
   judge(state, members) {
     if (members.length === 1) return { passed: 'the cluster has one member' };

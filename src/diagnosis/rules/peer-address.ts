@@ -16,6 +16,7 @@ import type { ClusterState, Listed, MemberState } from '../state.ts';
 /** A member whose address has changed still connects to the others, so it looks healthy. */
 export const peerAddress = defineRule({
   name: 'peer-address',
+  summary: 'Members reach each other at their peer addresses',
   needs: [],
   judge(state, members) {
     if (state.listed.length === 1) return { passed: 'no other member has to connect to this one' };

@@ -4,6 +4,7 @@ import { defineRule, type Problem, unseenIn } from '../rule.ts';
 /** A member that is stopped again and again answers in between, so it looks healthy. */
 export const restarts = defineRule({
   name: 'restarts',
+  summary: 'No member restarts',
   needs: ['watch'],
   judge: (state, members) => ({
     problems: members.flatMap((member): Problem | [] => {

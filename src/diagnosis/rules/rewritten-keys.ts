@@ -8,6 +8,7 @@ import type { ClusterState } from '../state.ts';
 /** Seen with 3.6.16: if a compaction ends at such a transaction, its keys are gone from all members. */
 export const rewrittenKeys = defineRule({
   name: 'rewritten-keys',
+  summary: 'No recent transaction deleted and rewrote a key, which a compaction can then lose',
   needs: ['newestWrites'],
   judge(state) {
     const { compactTo, rewrittenAt } = state.newestWrites.value;

@@ -5,6 +5,7 @@ import { defineRule } from '../rule.ts';
 /** Members that fail together. The hosts in the cluster file show it; an address may also be that of a proxy. */
 export const sharedHost = defineRule({
   name: 'shared-host',
+  summary: 'Members do not share a host',
   needs: [],
   judge({ listed }, members) {
     const places = listed.map(({ id, name, peerUrls: [url = 'http://unknown'] }) => {

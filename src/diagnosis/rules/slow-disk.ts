@@ -41,6 +41,7 @@ type Sign = (state: ClusterState, watched: readonly Watched[]) => Problem[];
 /** Each member is named for the first sign that it shows. */
 export const slowDisk = defineRule({
   name: 'slow-disk',
+  summary: 'Every disk syncs quickly',
   needs: ['watch', 'activity'],
   judge(state) {
     const causes = slowProcesses(state);

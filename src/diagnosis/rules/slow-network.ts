@@ -24,6 +24,7 @@ const beyondDistanceMs = 500;
 /** A member is slow if all of its links are. */
 export const slowNetwork = defineRule({
   name: 'slow-network',
+  summary: 'Round trips between members are short',
   needs: ['watch', 'activity'],
   judge(state) {
     const causes = slowProcesses(state);

@@ -19,6 +19,7 @@ const requestBytes = 2 * 1024 ** 2;
 /** A full database stops all writes. */
 export const space = defineRule({
   name: 'space',
+  summary: 'No database is close to its quota',
   needs: ['status'],
   judge(state, members) {
     // The alarm says it already.

@@ -32,6 +32,7 @@ const detourMs = 10;
 /** A member without CPU time answers late even what it knows by heart. */
 export const starvedCpu = defineRule({
   name: 'starved-cpu',
+  summary: 'Every member gets enough CPU time',
   needs: ['watch', 'activity'],
   judge(state) {
     const causes = busyMembers(state);

@@ -9,6 +9,7 @@ import { isRecent } from './backup.ts';
 /** No request shows this damage without harm, but `drill backup` finds it in the snapshot. */
 export const storedData = defineRule({
   name: 'stored-data',
+  summary: 'The newest backup found no lost keys, missing leases or stale members',
   needs: ['backups'],
   judge(state) {
     const { finds, newestAt } = state.backups.value;

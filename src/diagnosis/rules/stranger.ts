@@ -8,6 +8,7 @@ import type { ClusterState } from '../state.ts';
 /** A member that was removed does not start again, and its cluster does not miss it. */
 export const stranger = defineRule({
   name: 'stranger',
+  summary: 'Every address that you named leads to a member of the cluster',
   needs: [],
   judge: (state) => ({
     problems: [

@@ -18,6 +18,7 @@ interface Timeouts {
 /** Too short for the network, they cause elections; if they differ, one member calls them again and again. */
 export const timeouts = defineRule({
   name: 'timeouts',
+  summary: 'The heartbeat and election timeouts are the same everywhere, and fit the network',
   needs: ['machine'],
   judge(state, members) {
     const [first, ...others] = members.map(({ name, machine: { value } }) => ({

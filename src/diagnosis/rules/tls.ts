@@ -5,6 +5,7 @@ import { defineRule, type Problem } from '../rule.ts';
 /** Without TLS, everybody in the network can read and change the data. */
 export const tls = defineRule({
   name: 'tls',
+  summary: 'Clients and peers use TLS',
   needs: [],
   judge({ listed }) {
     const isOpen = (urls: readonly string[]): boolean => urls.some((url) => /^http:/i.test(url));

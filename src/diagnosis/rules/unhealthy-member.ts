@@ -13,6 +13,7 @@ import type { ClusterState } from '../state.ts';
 /** Whether the cluster can lose one more member. */
 export const unhealthyMember = defineRule({
   name: 'unhealthy-member',
+  summary: 'Every member is healthy, so the cluster can lose one',
   needs: [],
   judge(state, members) {
     const sick = members.flatMap((member) => {

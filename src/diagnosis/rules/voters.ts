@@ -12,6 +12,7 @@ import type { ClusterState, Listed } from '../state.ts';
 /** An even number tolerates no more failures than one voter less, but has more members that can fail. */
 export const voters = defineRule({
   name: 'voters',
+  summary: 'The number of voters is odd, and more than one',
   needs: [],
   judge(state) {
     const all = state.listed.filter(isVoter);
