@@ -74,7 +74,12 @@ async function buildTypes(): Promise<void> {
     // Both are only part of types that are not exported.
     external: [/^node:/, 'dockerode', 'pino'],
     plugins: [dts({ dtsOnly: true, tsconfig: 'tsconfig.package.json' })],
-    output: { dir: target },
+    output: {
+      dir: target,
+      // Otherwise index.d.ts begins with thousands of lines of zod and others.
+      codeSplitting: { groups: [{ test: /node_modules/, name: 'dependencies.d' }] },
+      chunkFileNames: '[name].ts',
+    },
   });
 }
 

@@ -1,16 +1,22 @@
-import { existsSync, globSync, readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
-import { describe, expect, test } from 'vitest';
+import { existsSync, globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join, resolve } from 'node:path';
+import { execa } from 'execa';
+import { describe, expect, onTestFinished, test } from 'vitest';
 import { documents } from '../docs/generate/documents.ts';
-import { table } from '../docs/generate/markdown.ts';
+import { anchorOf, entries, table } from '../docs/generate/markdown.ts';
 import { needsOf } from '../docs/generate/needs.ts';
+import { fieldsOf } from '../docs/generate/source.ts';
 import { readMeasured } from '../src/run/measured.ts';
 import { everyBuiltIn, loadScenarios } from '../src/run/load-scenarios.ts';
 import { ownDrills } from './fixtures/own-drills.ts';
 
+const pages = globSync(['*.md', 'docs/*.md', 'docs/reference/*.md']);
+const read = (path: string): string => readFileSync(path, 'utf8');
+
 test('the documents are up to date (`npm run docs`)', async () => {
   for (const [path, text] of await documents())
-    expect(readFileSync(path, 'utf8'), `${path} is stale: run \`npm run docs\``).toBe(text);
+    expect(read(path), `${path} is stale: run \`npm run docs\``).toBe(text);
 }, 60_000); // Loads every drill and formats every document.
 
 test('every drill has a description, a short version and a control', async () => {
@@ -45,23 +51,108 @@ describe('markdown', () => {
   });
 });
 
-describe('links', () => {
-  const pages = ['README.md', 'ARCHITECTURE.md', 'CONTRIBUTING.md', ...globSync('docs/*.md')];
+test('the reference refuses an entry without a description', () => {
+  expect(() => entries([{ name: 'kill', usage: 'kill()', doc: '' }])).toThrow(
+    'kill() is in the reference, so it needs a doc comment.',
+  );
+});
 
-  test.each(pages)('every relative link in %s leads to a file', (page) => {
-    expect(deadLinks(page, readFileSync(page, 'utf8'))).toEqual([]);
+describe('variables', () => {
+  const listed = fieldsOf('src/lib/variables.d.ts', 'Variables').map(({ name }) => name);
+  const unlisted = (code: string): string[] =>
+    [...code.matchAll(/\benv(?:ironment)?(?:\['|\.)([A-Z_]+)\b/g)]
+      .map(([, name = '']) => name)
+      .filter((name) => ![...listed, 'HOME', 'PATH', 'TERM'].includes(name));
+
+  test('the reference lists those that drill reads', () => {
+    expect(globSync('src/**/*.{ts,js}').flatMap((path) => unlisted(read(path)))).toEqual([]);
   });
 
-  test('a link to a missing file is found', () => {
-    expect(deadLinks('docs/x.md', '[a](../README.md#drill) [b](nowhere.md)')).toEqual([
-      'nowhere.md',
-    ]);
+  test('one that is not listed is found', () => {
+    expect(unlisted("env['DOCKER_HOST'] ?? process.env['DRILL_HOST']")).toEqual(['DRILL_HOST']);
   });
 });
 
+describe('links', () => {
+  test.each(pages)('every relative link in %s leads to a file and a heading', (page) => {
+    expect(deadLinks(page, read(page))).toEqual([]);
+  });
+
+  test('a link to a missing file is found', () => {
+    expect(deadLinks('docs/x.md', '[a](../README.md) [b](nowhere.md)')).toEqual(['nowhere.md']);
+  });
+
+  test('a link to a missing heading is found, on another page and on the same', () => {
+    const text = [
+      '## Run `drill up`, twice',
+      '## Run `drill up`, twice',
+      '```sh\n# comment\n```',
+      '[a](reference/commands.md#drill-run) [b](reference/commands.md#drill-walk)',
+      '[c](#run-drill-up-twice) [d](#run-drill-up-twice-1) [e](#comment)',
+    ].join('\n');
+    expect(deadLinks('docs/x.md', text)).toEqual(['reference/commands.md#drill-walk', '#comment']);
+  });
+});
+
+// One run of the compiler for all, because each run reads all of src.
+test('the `ts` examples have no type errors, and a wrong one is found', async () => {
+  const wrong =
+    "Text\n\n```ts\nimport { elects } from 'etcd-drill';\nelects({ whithin: '1s' });\n```";
+  const texts = new Map([...pages.map((page) => [page, read(page)] as const), ['wrong.md', wrong]]);
+  expect(await typeErrors(texts)).toEqual([expect.stringMatching(/^wrong\.md\(5,10\).*whithin/)]);
+}, 120_000);
+
 function deadLinks(page: string, text: string): string[] {
-  const targets = [...text.matchAll(/\]\((?!https?:|#)([^)#]+)[^)]*\)/g)].map(
-    ([, target = '']) => target,
-  );
-  return targets.filter((target) => !existsSync(join(dirname(page), target)));
+  const links = [...withoutCode(text).matchAll(/\]\((?!https?:)([^)]+)\)/g)];
+  return links
+    .map(([, link = '']) => link)
+    .filter((link) => {
+      const [file = '', anchor] = link.split('#');
+      const path = join(dirname(page), file);
+      if (file !== '' && !existsSync(path)) return true;
+      return anchor !== undefined && !anchorsIn(file === '' ? text : read(path)).includes(anchor);
+    });
+}
+
+/** GitHub numbers the anchors of repeated headings. */
+function anchorsIn(text: string): string[] {
+  const headings = [...withoutCode(text).matchAll(/^#+ (.+)/gm)];
+  const anchors = headings.map(([, heading = '']) => anchorOf(heading));
+  return anchors.map((anchor, index) => {
+    const earlier = anchors.slice(0, index).filter((each) => each === anchor).length;
+    return earlier === 0 ? anchor : `${anchor}-${earlier}`;
+  });
+}
+
+const withoutCode = (text: string): string => text.replaceAll(/^ *```.*?^ *```/gms, '');
+
+/** Compiles each `ts` block as a module of its own. An error names the page and its line there. */
+async function typeErrors(texts: ReadonlyMap<string, string>): Promise<string[]> {
+  const folder = mkdtempSync(join(tmpdir(), 'drill-examples-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  for (const [page, text] of texts)
+    for (const { 1: example, index } of text.matchAll(/^ *```ts\n(.*?)^ *```/gms)) {
+      const lines = '\n'.repeat(text.slice(0, index).split('\n').length);
+      writeFileSync(join(folder, `${page.replaceAll('/', '-')}@${index}.mts`), lines + example);
+    }
+  const config = {
+    extends: resolve('tsconfig.json'),
+    compilerOptions: {
+      typeRoots: [resolve('node_modules/@types')],
+      declaration: false,
+      noUnusedLocals: false,
+    },
+    include: ['*.mts'],
+  };
+  writeFileSync(join(folder, 'tsconfig.json'), JSON.stringify(config));
+  const tsc = resolve('node_modules/typescript/bin/tsc');
+  const { all } = await execa(process.execPath, [tsc, '--checkers', '2'], {
+    cwd: folder,
+    reject: false,
+    all: true,
+  });
+  return all
+    .split(/\n(?! )/)
+    .filter((error) => error !== '')
+    .map((error) => error.replace(/@\d+\.mts/, ''));
 }

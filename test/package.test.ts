@@ -7,7 +7,7 @@ test('the npm package contains every page and file that its pages link to', asyn
   const { stdout } = await execa('npm', ['pack', '--dry-run', '--ignore-scripts', '--json']);
   const paths = [...stdout.matchAll(/"path": "(.+)"/g)].map(([, path = '']) => path);
   const pages = paths.filter((path) => path.endsWith('.md'));
-  expect(pages).toContain('docs/drills.md');
+  expect(pages).toContain('docs/reference/drills.md');
   const links = pages.flatMap((page) =>
     [...readFileSync(page, 'utf8').matchAll(/\]\((?!https?:|#)([^)#]+)/g)].map(([, link = '']) =>
       join(dirname(page), link).replace(/\/$/, ''),

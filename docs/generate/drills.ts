@@ -3,7 +3,7 @@ import { generalAssertions } from '../../src/assertions/registry.ts';
 import { readParameters } from '../../src/lib/parameters.ts';
 import { assertionsOf } from '../../src/run/judge.ts';
 import type { LoadedScenario } from '../../src/run/load-scenarios.ts';
-import { settings, table } from './markdown.ts';
+import { linkTo, settings, table } from './markdown.ts';
 import type { MeasuredRun } from '../../src/run/measured.ts';
 import { needsOf } from './needs.ts';
 import { parameterTable } from './parameters.ts';
@@ -16,7 +16,7 @@ function drillsTable(
   const rows = drills.map(({ name, scenario: { definition } }) => {
     const run = measured.get(name);
     return [
-      `[\`${name}\`](#${anchorOf(name)})`,
+      linkTo(name),
       definition.summary,
       definition.control ? settings(definition.control.set) : '',
       run ? `${run.seconds} s` : '',
@@ -29,32 +29,22 @@ function drillsTable(
     'time with `--short`',
     'requires',
   ];
-  return table(['`./drill run …`', ...columns], rows);
+  return table(['drill', ...columns], rows);
 }
 
 /** Every drill with its explanation, checks, parameters and control. */
 export function drillsPage(
   drills: readonly LoadedScenario[],
   measured: ReadonlyMap<string, MeasuredRun>,
-): string {
+): string[] {
   return [
     '# Drills',
-    'Generated from `src/scenarios` by `npm run docs`. Limits are in milliseconds, with the default ' +
+    'Each drill has the [checks of every drill](checks.md#in-every-drill), and its own. Their limits are in milliseconds, with the default ' +
       'parameters. A control is a setting that must make the drill fail, which shows that its checks work.',
     drillsTable(drills, measured),
-    '## Checks in every drill',
-    'Each drill adds its own checks, listed in its section.',
-    table(
-      ['check', 'what must hold'],
-      generalAssertions
-        .map((make) => make())
-        .map(({ name, title = name }) => [`\`${name}\``, title]),
-    ),
-    'drill does not record `more` in the answer to a range. Only `access` checks whether an error was justified: `requested lease not found` for a live lease fails ' +
-      'no check. `compaction.monotone` covers single reads, not reads inside transactions.',
     powerCuts,
     ...drills.flatMap(drillSection),
-  ].join('\n\n');
+  ];
 }
 
 const powerCuts = `## Power cuts in any drill
@@ -64,7 +54,7 @@ looks for every write that was acknowledged before. So power cuts also happen du
 compactions, upgrades and changes of members:
 
 \`\`\`sh
-./drill run rolling-upgrade --power-cuts 20
+drill run rolling-upgrade --power-cuts 20
 \`\`\`
 
 Cuts with files that the drill itself deleted or corrupted are left out. Each cut adds about half a second. The kernel of the Docker host needs XFS; \`drill doctor\` shows whether it has it.`;
@@ -112,5 +102,3 @@ function withOptions({ name, options }: Assertion): string {
   const given = Object.entries(options).map(([key, value]) => `${key} ${JSON.stringify(value)}`);
   return given.length === 0 ? `\`${name}\`` : `\`${name}\` (${given.join(', ')})`;
 }
-
-const anchorOf = (name: string): string => name.toLowerCase().replaceAll('/', '');

@@ -74,7 +74,7 @@ export function defineCheck<Options = object, Input = object>(
   // As scenario files call it, for messages.
   const called = name.replaceAll(/-(\w)/g, (_, letter: string) => letter.toUpperCase());
   Object.defineProperty(make, 'name', { value: called });
-  return Object.assign(make, { check: name });
+  return Object.assign(make, { check: name, title, schema: schema ?? noOptions });
 }
 
 /** Names `judge` after its check and options, so that a copy with another `judge` can be told apart. */

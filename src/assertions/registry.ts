@@ -1,4 +1,5 @@
 import { closest } from 'fastest-levenshtein';
+import type { z } from 'zod';
 import { propertyNames } from '../checker/result.ts';
 import { DrillError } from '../lib/errors.ts';
 import { access } from './access.ts';
@@ -60,7 +61,7 @@ export const kubernetesAssertions: readonly (() => Assertion)[] = [
 ];
 
 /** The checks that drills choose from. */
-const chosen: readonly Check[] = [
+export const chosen: readonly Check[] = [
   backupsComplete,
   capacity,
   certificatesCurrent,
@@ -119,7 +120,7 @@ export function isBuiltIn({ name, title, options, judge }: Assertion): boolean {
 /** Each validates the options that it gets. */
 type Maker = (options: never) => Assertion;
 
-type Check = Maker & { readonly check: string };
+type Check = Maker & { readonly check: string; readonly title: string; readonly schema: z.ZodType };
 
 const makers = new Map<string, Maker>([
   ...[...generalAssertions, ...rehearsalAssertions, ...kubernetesAssertions].map(

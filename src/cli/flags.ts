@@ -4,7 +4,7 @@ import { DrillError } from '../lib/errors.ts';
 import { nearest, readValue, type ValueKind } from '../lib/parameters.ts';
 
 /**
- * What a command takes, by name. The parser, the types, the help, `docs/cli.md` and the line that
+ * What a command takes, by name. The parser, the types, the help, the reference and the line that
  * reproduces a run all come from this table.
  */
 export type FlagTable = Readonly<Record<string, Flag>>;

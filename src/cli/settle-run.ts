@@ -193,7 +193,9 @@ function cellsOf(
   const table = scenario.definition.parameters ?? {};
   const { control, short, compared = short } = scenario.definition;
   if (flags.control && control === undefined)
-    throw new DrillError(`${name} has no control. docs/drills.md shows which drills have one.`);
+    throw new DrillError(
+      `${name} has no control. docs/reference/drills.md shows which drills have one.`,
+    );
   const presets = {
     ...(flags.short ? short : {}),
     ...(isCompared ? compared : {}),

@@ -14,26 +14,28 @@ import type { MajorityView, Observer } from './observer.ts';
 export interface Cluster extends Membership {
   /** All members with a container, oldest first. */
   readonly members: readonly Member[];
-  /** Only if the cluster has TLS, and drill started it. */
+  /** Its certificate authority, if it has TLS and drill started it. */
   readonly authority?: CertificateAuthority;
   /** Whether drill started it with authentication, so that a load may add users. */
   readonly hasUsers: boolean;
-  /** Others use it, too: drill touches only its own keys, and neither compacts nor hashes. */
+  /** Whether it is external. Then drill touches only its own keys, and does not compact. */
   readonly isShared: boolean;
-  /** Only if others use it: whether every member has what this fault needs. */
+  /** Only on an external cluster: whether every member has what this fault needs. */
   readonly supports?: (fault: Pick<Fault, 'name' | 'external'>) => boolean;
   /** How much longer an election may take than with etcd's default timeouts. */
   readonly extraElectionMs?: number;
-  /** Only if its disks are `cloneable`. */
+  /** Starts clusters from copies of its disks, if these are `cloneable`. */
   readonly revival?: PrepareRevival;
   /** The leader and term that a majority of the members reports. */
   readonly view: () => MajorityView;
+  /** The member of this name, such as `m1`; throws if there is none. */
   member(name: string): Member;
   /** The leader that a majority reports; waits up to 5 s for one, or longer if elections take longer. */
   leader(): Promise<Member>;
+  /** All other members. */
   except(...members: readonly Member[]): Member[];
   /**
-   * Injects a fault and verifies it. Disposing the result heals the fault, which a drill must do unless it
+   * Injects a fault and verifies it. Disposing the result reverts the fault, which a drill must do unless it
    * leaves the fault active `untilEnd`.
    */
   inject(fault: Fault, options?: { readonly untilEnd?: boolean }): Promise<ActiveFault>;

@@ -99,7 +99,9 @@ export interface FaultCommands {
 }
 
 export interface FaultTarget {
+  /** Such as `m1`. */
   readonly name: string;
+  /** Its IP address in the network of the cluster. */
   readonly address: string;
   /** Of a member. */
   readonly state?: string;

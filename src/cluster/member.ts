@@ -10,11 +10,13 @@ import type { Session } from './session.ts';
 export type MemberState = JournalEventOf<'member.state'>['state'];
 
 export interface Member extends FaultTarget, DiskOwner, AsyncDisposable {
+  /** The image and version of its etcd. */
   readonly image: EtcdImage;
+  /** Its last recorded state, such as `running` or `paused`. */
   readonly state: MemberState | 'created';
   /** Its zone, if the cluster's spec names zones. */
   readonly zone?: string;
-  /** Shell scripts that do this on its host, if it runs on one. */
+  /** Shell scripts that start, stop and kill it on its host, if it runs on one. */
   readonly scripts?: Readonly<Record<'start' | 'stop' | 'kill', string>> | undefined;
   /** Name of the container that runs etcd. */
   readonly etcdContainer: string;
@@ -22,15 +24,17 @@ export interface Member extends FaultTarget, DiskOwner, AsyncDisposable {
   readonly clientAddress: string;
   /** `https://address:2380`, as other members reach it. */
   readonly peerUrl: string;
-  /** As root, if there is authentication. Reads are not recorded: scenarios use `stage.client`. */
+  /** A client, as root if there is authentication. Reads are not recorded: scenarios use `stage.client`. */
   readonly client: EtcdClient;
   /** The same endpoint for clients that need only the keys of the load. */
   readonly application: EtcdTarget;
+  /** The maintenance and cluster API of etcd, such as `status` and `defragment`. */
   readonly admin: EtcdAdmin;
-  /** See `readHealth`. */
+  /** Whether etcd calls itself healthy, or why not. */
   health(): Promise<{ healthy: boolean; reason?: string }>;
   /** drill knows only its client port. */
   readonly hasNoShell?: true;
+  /** drill cannot read its log. */
   readonly hasNoLog?: true;
   /** The first and last lines of its log. */
   logExcerpt(): string[];
@@ -47,6 +51,7 @@ export interface Member extends FaultTarget, DiskOwner, AsyncDisposable {
   stop(): Promise<void>;
   /** Freezes every thread of etcd; the kernel keeps acknowledging its packets. */
   pause(): Promise<void>;
+  /** Lets a paused etcd continue. */
   resume(): Promise<void>;
   /** Records a pause or resume that a fault did by itself. */
   record(state: 'paused' | 'running'): void;

@@ -18,21 +18,26 @@ const disk = z
   });
 
 /** A cluster's settings. Without a default here, etcd uses its own; drill needs to know the two timeouts. */
-const clusterSpec = z.strictObject({
-  /** An even number works, with a warning. */
+export const clusterSpec = z.strictObject({
+  /** The size, which a scenario sets in `matrix` instead. An even number works, with a warning. */
   members: z.number().int().min(1).max(9).default(3),
   /** etcd version or image per member; the last one is used for all further members. */
   etcd: z.array(z.string()).min(1).optional(),
+  /** `--heartbeat-interval`. */
   heartbeatMs: milliseconds.default(100),
+  /** `--election-timeout`. */
   electionMs: milliseconds.max(50_000).default(1000),
+  /** `--snapshot-count`. */
   snapshotCount: z.number().int().positive().optional(),
   /** How far a follower may lag before it needs a snapshot. Releases without this setting, such as 3.4, keep 5,000 entries. */
   catchUpEntries: z.number().int().positive().optional(),
-  /** 0 means unlimited. */
+  /** `--max-wals`; 0 means unlimited. */
   maxWals: z.number().int().nonnegative().optional(),
+  /** `--max-snapshots`; 0 means unlimited. */
   maxSnapshots: z.number().int().nonnegative().optional(),
-  /** −1 means unlimited. */
+  /** `--quota-backend-bytes`; −1 means unlimited. */
   quotaBytes: z.union([bytes, z.literal(-1)]).optional(),
+  /** `{ mode: 'periodic', retention: '1h' }` or `{ mode: 'revision', retention: '1000' }`. */
   autoCompaction: z
     .discriminatedUnion('mode', [
       z.strictObject({
@@ -45,33 +50,42 @@ const clusterSpec = z.strictObject({
       }),
     ])
     .optional(),
+  /** `--backend-batch-limit`. */
   backendBatchLimit: z.number().int().positive().optional(),
+  /** `--backend-batch-interval`. */
   backendBatchIntervalMs: milliseconds.optional(),
+  /** `--max-request-bytes`. */
   maxRequestBytes: bytes.optional(),
+  /** `--max-txn-ops`. */
   maxTxnOps: z.number().int().positive().optional(),
+  /** `--max-concurrent-streams`. */
   maxConcurrentStreams: z.number().int().positive().optional(),
+  /** `--enable-grpc-gateway`. */
   grpcGateway: z.boolean().optional(),
+  /** `--pre-vote`. */
   preVote: z.boolean().optional(),
   /** Additional flags, as typed. A version that does not know one of them is refused. */
   extraFlags: z.array(z.string()).default([]),
   /** Flags that each version gets under the name that it knows: with or without `experimental-`, or as a feature gate. */
   portableFlags: z.array(z.string()).optional(),
-  /** CPUs and memory per member. */
+  /** CPUs per member. */
   cpus: z.number().positive().optional(),
+  /** Memory per member. */
   memoryBytes: z
     .number()
     .int()
     .min(32 * 1024 * 1024)
     .optional(),
-  /**
-   * Separate disks for the data directory and the write-ahead log, with their sizes in bytes. `mapper` adds a
-   * device-mapper layer, which disk-latency and disk-errors need. `cloneable` disks can lose power.
-   */
+  /** Separate disks for each member. */
   disks: z
     .strictObject({
+      /** The size of the disk for the data directory, at least 300 MiB. */
       data: disk.optional(),
+      /** The size of the disk for the write-ahead log, at least 300 MiB. */
       wal: disk.optional(),
+      /** Adds a device-mapper layer, which `disk-latency` and `disk-errors` need. */
       mapper: z.boolean().default(false),
+      /** Lets the disks lose power. */
       cloneable: z.boolean().default(false),
     })
     .default({ mapper: false, cloneable: false }),

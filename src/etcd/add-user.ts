@@ -38,6 +38,7 @@ export async function grant(
   await rpc(root, Auth.method.roleGrantPermission, { name: role, perm }, deadlineMs);
 }
 
+/** Sets the password of a user. */
 export async function changePassword(
   root: EtcdClient,
   name: string,

@@ -26,7 +26,7 @@ import { rpc } from './rpc.ts';
 import { supports } from './releases/features.ts';
 
 const quickMs = 2_000;
-/** For single calls, which must survive a machine that hangs for some seconds. */
+/** The deadline for single calls, which must survive a machine that hangs for some seconds. */
 export const patientMs = 10_000;
 /** Longer than etcd's own timeout of 7 s for a proposal. */
 const proposalMs = 10_000;

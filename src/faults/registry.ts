@@ -35,7 +35,7 @@ import { fileDescriptors } from './resources/file-descriptors.ts';
 import { memoryLimit } from './resources/memory-limit.ts';
 import { clockSkew } from './time/clock-skew.ts';
 
-/** Every fault of the library by its folder, in the order of `drill fault list` and docs/faults.md. */
+/** Every fault of the library by its folder, in the order of `drill fault list` and the reference. */
 // oxfmt-ignore
 const families = {
   network: [partition, delay, loss, duplicate, reorder, corrupt, bandwidth, zones, reset, flapping],

@@ -36,7 +36,11 @@ export const condition = z
     maxGap: duration.optional().describe('check: the longest pause between two writes; default 2s'),
     prometheus: z.url().optional().describe('The address of a Prometheus server'),
     query: text.optional().describe('A PromQL query; every value of its result must satisfy `is`'),
-    is: z.string(noComparison).regex(comparison, noComparison).optional(),
+    is: z
+      .string(noComparison)
+      .regex(comparison, noComparison)
+      .optional()
+      .describe('query: a comparison such as `>= 1`'),
     alert: text.optional().describe('An alert that must not fire'),
   })
   .superRefine(oneOf('check', 'query', 'alert'))
@@ -112,7 +116,7 @@ export const silence = ({ prometheus, name }: ExpectedAlert): PrometheusConditio
 
 /** A game day: what will be broken, what must hold, and when to stop. */
 export const planSchema = z.strictObject({
-  name: text,
+  name: text.describe('The title of the day'),
   cluster: z
     .union([
       text,
@@ -142,13 +146,19 @@ export const planSchema = z.strictObject({
       }),
       timeZone: text.default('UTC'),
     })
-    .optional(),
+    .optional()
+    .describe('When `gameday serve` and the timer of `gameday schedule` run it'),
   hypothesis: z.array(condition).min(1).describe('What must hold before, during and after'),
   stopConditions: z
     .array(condition)
     .default([])
     .describe('The day stops, and every fault is reverted, when one of these does not hold'),
-  stages: z.array(stage).min(1),
+  stages: z
+    .array(stage)
+    .min(1)
+    .describe(
+      'In order; each has one of `drill`, `fault`, `backup`, `rehearse`, `exercise` and `pause`',
+    ),
   notify: z
     .array(
       z.strictObject({
@@ -158,7 +168,8 @@ export const planSchema = z.strictObject({
         on: z.array(z.enum(['start', 'stop', 'end'])).default(['start', 'stop', 'end']),
       }),
     )
-    .default([]),
+    .default([])
+    .describe('Who is told when the day starts, is stopped or ends'),
 });
 export type Plan = z.infer<typeof planSchema>;
 

@@ -44,7 +44,7 @@ export function durationText(ms: number): string {
   return `${ms / size}${unit}`;
 }
 
-/** Three significant digits: `0.42 ms`, `312 ms`, `1.26 s`, `12.4 s`, `3 min 05 s`, `2 h 07 min`. */
+/** A duration with three significant digits: `0.42 ms`, `312 ms`, `1.26 s`, `12.4 s`, `3 min 05 s`, `2 h 07 min`. */
 export function formatDuration(ms: number): string {
   if (ms < 0) return `−${formatDuration(-ms)}`;
   const trimmed = (value: number, digits: number): number => Number(value.toFixed(digits));

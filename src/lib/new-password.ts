@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 
-/** A function, so that printing an object with it does not reveal the password. */
+/** A random password. It is a function, so that printing an object with it does not reveal the password. */
 export function newPassword(): () => string {
   const password = randomBytes(18).toString('base64url');
   return () => password;

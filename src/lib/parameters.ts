@@ -60,6 +60,7 @@ export type OptionsOf<T extends ParameterTable> = {
   readonly [K in keyof T]?: T[K] extends { kind: 'duration' } ? Duration : ParameterValues<T>[K];
 };
 
+/** A parameter that takes one of `choices`. */
 export const choice = <const C extends readonly [string, ...string[]]>(
   choices: C,
   fallback: C[number],
@@ -73,16 +74,19 @@ export const namesIn = (text: string, all: readonly string[]): readonly string[]
 export const someOf = (choices: readonly string[], help: string) =>
   ({ kind: 'names', choices, default: 'all', help }) as const;
 
+/** A parameter such as `10s`. Its value is in milliseconds. */
 export const duration = (fallback: string, help: string, rangeMs?: Range) =>
   ({ kind: 'duration', ...(rangeMs && { rangeMs }), default: fallback, help }) as const;
 
+/** A parameter that takes a whole number within `{ min, max }`. */
 export const integer = (range: Range, fallback: number, help: string) =>
   ({ kind: 'integer', ...range, default: fallback, help }) as const;
 
+/** A parameter that is `true` or `false`. */
 export const flag = (fallback: boolean, help: string) =>
   ({ kind: 'flag', default: fallback, help }) as const;
 
-/** A full etcd version, `3.6.16`. */
+/** A parameter that takes a full etcd version, such as `3.6.16`. */
 export const version = (fallback: string, help: string) =>
   ({ kind: 'version', default: fallback, help }) as const;
 

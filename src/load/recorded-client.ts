@@ -10,6 +10,7 @@ type OfKind<T, K> = T extends { readonly kind: infer Own } ? (K extends Own ? T 
 
 /** Sends single operations to one member, without retries, and records each. */
 export interface RecordedClient {
+  /** The name of the member. */
   readonly member: string;
   /** Never rejects: what went wrong is in the outcome. */
   perform(request: Request): Promise<Outcome>;

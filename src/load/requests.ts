@@ -156,6 +156,7 @@ const sortFields = ['key', 'version', 'create', 'mod', 'value'] as const;
 export const keyName = (spec: LoadSpec, index: number): string =>
   `${spec.prefix}k${String(index).padStart(String(spec.keys - 1).length, '0')}`;
 
+/** The keys that a load writes. */
 export const keyNames = (spec: LoadSpec): readonly string[] =>
   Array.from({ length: spec.keys }, (_, index) => keyName(spec, index));
 

@@ -36,7 +36,7 @@ const parts = {
   /** Clients that grant, use, renew and revoke leases, or let them expire. */
   leases: z.strictObject({
     clients: positive.max(10_000).default(3),
-    /** etcd may grant more. */
+    /** The longest time to live that they request. etcd may grant more. */
     maxTtlSeconds: positive.max(3600).default(4),
   }),
   /** Stock clients that compete for a lock. */
@@ -54,19 +54,22 @@ const parts = {
 const off = z.literal(false);
 const orOff = { error: 'must be an object, or `false` to switch it off' };
 
-const schema = z.strictObject({
-  /** Each has one pending operation at a time; they are spread evenly over the members. */
+export const loadSchema = z.strictObject({
+  /** Clients, spread evenly over the members. Each has one pending operation at a time. */
   clients: positive.max(10_000).default(10),
+  /** The weight of each operation. */
   mix: z
     .partialRecord(z.enum(operationKinds), weight)
     .default({ put: 45, get: 20, cas: 10, delete: 4, range: 6, txn: 10, 'serializable-get': 5 }),
-  /** Of all clients together; slow answers reduce it. */
+  /** Requests per second of all clients together. Slow answers reduce it. */
   ratePerSecond: z.number().min(0.1).max(1_000_000).default(600),
+  /** How many different keys the clients use. */
   keys: positive.max(1_000_000).default(24),
   /** Minimum size of every value: its unique part may be longer. */
   valueBytes: positive.max(1_000_000).default(32),
-  /** etcd allows 128 by default. */
+  /** How many keys a `put` writes in one transaction. etcd allows 128 by default. */
   putsPerTxn: positive.max(128).default(1),
+  /** How long a client waits for an answer. */
   deadlineMs: positive.max(600_000).default(3000),
   /** Prefix of every key. */
   prefix: z
@@ -83,14 +86,14 @@ const schema = z.strictObject({
 });
 
 /** A complete load. */
-export type LoadSpec = Readonly<z.infer<typeof schema>>;
+export type LoadSpec = Readonly<z.infer<typeof loadSchema>>;
 
 /** What a drill sets; everything else has a default. */
-export type LoadSpecInput = Readonly<z.input<typeof schema>>;
+export type LoadSpecInput = Readonly<z.input<typeof loadSchema>>;
 
 /** Fills in the defaults; throws a `DrillError` that names wrong fields. */
 export function loadSpec(input: LoadSpecInput = {}): LoadSpec {
-  const parsed = schema.safeParse(input);
+  const parsed = loadSchema.safeParse(input);
   if (!parsed.success)
     throw refused(
       parsed.error.issues
@@ -121,7 +124,7 @@ const refused = (problems: readonly string[], cause?: z.ZodError): DrillError =>
 function fieldsOf([name]: readonly PropertyKey[]): readonly string[] {
   switch (name) {
     case undefined:
-      return Object.keys(schema.shape);
+      return Object.keys(loadSchema.shape);
     case 'leases':
     case 'lock':
     case 'watches':

@@ -6,18 +6,25 @@ import { describeIssue } from '../lib/schema-issue.ts';
 import { importFile } from './import-file.ts';
 
 /** Defaults for `drill run` from `drill.config.ts`. Flags override them. */
-const drillConfig = z.strictObject({
+export const drillConfig = z.strictObject({
   /** Scenario files or globs, in addition to the built-in drills. */
   scenarios: z.array(z.string()).optional(),
+  /** Default for `--etcd`. */
   etcd: z.string().optional(),
+  /** Default for `--members`. */
   members: z.number().int().min(1).max(9).optional(),
+  /** Default for `--seed`. */
   seed: z.number().int().nonnegative().optional(),
+  /** Default for `--timeout`. */
   timeout: z.string().optional(),
+  /** Default for `--output`. */
   output: z.string().optional(),
+  /** Default for `--reporter`. */
   reporters: z.array(z.string()).optional(),
 });
 export type DrillConfig = z.infer<typeof drillConfig>;
 
+/** The default export of `drill.config.ts`, with defaults for `drill run`. */
 export const defineConfig = (config: DrillConfig): DrillConfig => config;
 
 /** The path of the configuration in `folder`, if it has one. */

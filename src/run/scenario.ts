@@ -38,6 +38,7 @@ export interface Definition<P extends ParameterTable> {
   readonly summary: string;
   /** What the drill shows about etcd, in a few sentences, for the documentation. */
   readonly teaches?: string;
+  /** What `--set` can change, made with `choice`, `duration`, `flag`, `integer` and `version`. */
   readonly parameters?: P;
   /** Settings for `--short`: the effect in 20 s or less, if possible. */
   readonly short?: Settings<P>;
@@ -45,6 +46,7 @@ export interface Definition<P extends ParameterTable> {
   readonly compared?: Settings<P>;
   /** One changed setting that must make the drill fail: proof that its checks work. */
   readonly control?: Control<P>;
+  /** The sizes that `--matrix` runs, such as `{ members: [3, 5] }`. The first is the default. */
   readonly matrix?: Matrix;
   /**
    * The faults that it injects, such as `[kill]`, if it also works on a cluster that drill did not start (`--on`): it
@@ -68,7 +70,9 @@ export interface Definition<P extends ParameterTable> {
    * drill also sets its first versions in `cluster`, and `--etcd` does not apply to it.
    */
   readonly images?: FromParameters<readonly string[], P>;
+  /** What the clients send during the whole drill. */
   readonly load?: FromParameters<LoadSpecInput, P>;
+  /** Its checks, in addition to those of every drill. */
   readonly assertions: FromParameters<readonly Assertion[], P>;
 }
 

@@ -26,6 +26,7 @@ export interface StepLabel {
 
 /** What a drill's timeline works with. */
 export interface Stage {
+  /** The cluster under test. */
   readonly cluster: Cluster;
   /** The clients that use the cluster during the whole drill. */
   readonly load: {
@@ -33,7 +34,7 @@ export interface Stage {
     run(howLong: Duration): Promise<void>;
     /** Operations so far. */
     counts(): LoadCounts;
-    /** Undefined while an epoch begins. */
+    /** The newest revision that clients have seen, with its epoch. Undefined while an epoch begins. */
     newest(): Newest | undefined;
     /** Runs `body` while the clients send nothing new. */
     whileIdle<T>(body: () => Promise<T>): Promise<T>;

@@ -71,6 +71,7 @@ async function countSnapshots(follower: Member, others: readonly Member[]) {
     (await readSent()).some((now = 0, index) => now > (sent[index] ?? Infinity));
 }
 
+/** How many snapshots a member has received, by its metrics. */
 export function snapshotsReceived({ name, client }: Member): Promise<number> {
   const wait = { subject: `the metrics of ${name}`, withinMs, code: exitCode.inconclusive };
   return eventually(wait, () =>

@@ -2,7 +2,7 @@ import type { Cluster } from '../cluster/cluster.ts';
 import { quorum } from '../facts/quorum.ts';
 import { DrillError } from '../lib/errors.ts';
 
-/** If not, nobody is elected while a member is away. */
+/** Whether the cluster can elect a leader while one member is down. */
 export const hasMajorityWithoutOne = ({ members: { length } }: Pick<Cluster, 'members'>): boolean =>
   length > quorum(length);
 

@@ -144,7 +144,7 @@ export default scenario({ summary: 'presets', parameters: { hold: duration('10s'
 
   test('`--control` rejects a drill without one', async () => {
     await expect(settleRun(flags({ drills: [mixed], control: true }), {})).rejects.toThrow(
-      'mixed has no control. docs/drills.md shows which drills have one.',
+      'mixed has no control. docs/reference/drills.md shows which drills have one.',
     );
   });
 });

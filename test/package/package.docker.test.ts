@@ -52,6 +52,12 @@ test('has types for the settings that `tsc --init` writes', async () => {
   expect(stdout).toContain('drills/wrong.mts(2,12): error TS2561');
 });
 
+test('declares only its own API in index.d.ts', () => {
+  const types = readFileSync(join(project, 'node_modules/etcd-drill/dist/index.d.ts'), 'utf8');
+  expect(types).toContain('declare function scenario');
+  expect(types).not.toContain('interface ZodType');
+});
+
 test('loads scenarios in CommonJS and ES module projects, installed locally and globally', async () => {
   const source = (summary: string) =>
     `import { durable, scenario } from 'etcd-drill';\n` +

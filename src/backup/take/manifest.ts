@@ -7,9 +7,10 @@ import { describeIssue } from '../../lib/schema-issue.ts';
 const revision = z.int().min(1);
 
 /** Describes a backup, so that it can be identified and checked without its cluster. */
-const manifestSchema = z.strictObject({
+export const manifestSchema = z.strictObject({
   /** Version of this schema. */
   format: z.literal(1),
+  /** The version of drill that took the backup. */
   drillVersion: z.string(),
   /** The backup's file name. */
   file: z.string(),
@@ -17,19 +18,25 @@ const manifestSchema = z.strictObject({
   takenAt: z.iso.datetime(),
   /** When the file was last verified. */
   verifiedAt: z.iso.datetime(),
+  /** The size of the file. */
   sizeBytes: z.int(),
-  /** Of the database, in hexadecimal; etcd appends it to the file. */
+  /** The checksum of the database, in hexadecimal; etcd appends it to the file. */
   sha256: z.string().regex(/^[0-9a-f]{64}$/, 'expected 64 hexadecimal digits'),
+  /** The revision of the backup. */
   revision,
-  /** What the cluster had acknowledged before the backup. */
+  /** The revision that the cluster had acknowledged before the backup. */
   acknowledgedRevision: revision,
+  /** How many keys it has. */
   keys: z.int(),
+  /** The id of the cluster. */
   clusterId: z.string(),
+  /** The member that served it. */
   member: z.strictObject({ id: z.string(), name: z.string() }),
-  /** Without those of earlier clusters, which the file may list, too. */
+  /** The members, without those of earlier clusters, which the file may list, too. */
   members: z.array(z.strictObject({ name: z.string(), peerUrls: z.array(z.string()) })),
+  /** The version of that member. */
   etcdVersion: z.string(),
-  /** Of the storage format; empty below etcd 3.6. */
+  /** The version of the storage format; empty below etcd 3.6. */
   storageVersion: z.string(),
   /** The member had no leader, so the latest acknowledged writes may be missing. */
   survivor: z.literal(true).optional(),

@@ -11,7 +11,7 @@ import type {
 
 /**
  * A history as flat objects in order of time: operations by their end, watch events by their
- * arrival. `docs/history.md` describes the fields.
+ * arrival. `docs/generate/history.md` describes the fields for the reference.
  */
 export function* historyLines(history: History): Generator<object> {
   const sources = [

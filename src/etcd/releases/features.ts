@@ -34,6 +34,7 @@ export const flagsLackedBy = (version: string): Feature[] =>
     (feature) => feature.startsWith('--') && !supports(version, feature),
   );
 
+/** Whether a version of etcd has a feature. */
 export function supports(version: string, feature: Feature): boolean {
   const since: readonly string[] = features[feature];
   const own = since.find((release) => minorOf(release) === minorOf(version));

@@ -25,6 +25,7 @@ export function flawsOf(version: string, { members, hasAuth }: Concerned): Flaw[
   );
 }
 
+/** Whether a version of etcd has a known flaw, such as `19557`. */
 export function hasFlaw(version: string, id: FlawId): boolean {
   const range = ranges.get(id);
   if (range === undefined) throw new Error(`No known flaw has the id ${id}.`);

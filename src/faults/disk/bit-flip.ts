@@ -29,7 +29,7 @@ export const bitFlip = defineFault({
   create: (member, { file, percent }) => flipBit(member, file, { percent }),
 });
 
-/** The same at any place. */
+/** Like `bitFlip`, at any place. */
 export const flipBit = (member: Member, file: FileKind, at: FlipPlace): Damage => ({
   name: 'bit-flip',
   undo: 'irreversible',

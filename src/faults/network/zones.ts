@@ -25,7 +25,7 @@ export const zones = defineFault({
 });
 
 /**
- * The same with a round trip for each pair of zones. Half of it is added in either direction; members of one zone
+ * Like `zones`, with a round trip for each pair of zones. Half of it is added in either direction; members of one zone
  * are not affected.
  */
 export function roundTripsBetween(

@@ -9,7 +9,7 @@ import { failuresOf } from '../model/checks.ts';
 import { inconclusiveIn, isConclusive, type RunResult } from './results.ts';
 import type { Violation } from '../../record/verdict.ts';
 
-const acceptedFields = z.strictObject({
+export const acceptedFields = z.strictObject({
   /** Name of the check that finds it, as in `run.json`; default: every check. */
   check: z.string().exactOptional(),
   /** Only failures that name this issue or advisory of etcd, and all of the drill `regression/ISSUE`. */
@@ -26,6 +26,7 @@ const acceptedFields = z.strictObject({
       (range) => semver.validRange(range) !== null,
       'is not a range of versions, such as ">=3.5.16 <3.7.4"',
     ),
+  /** Why it is accepted. */
   reason: z.string().min(1),
   /** The last day on which it is accepted. */
   expires: z.iso.date(),

@@ -2,10 +2,10 @@ import type { Command } from '../../src/cli/command.ts';
 import { commandGroups, commands } from '../../src/cli/commands.ts';
 import { flagUsage } from '../../src/cli/flags.ts';
 import { usage } from '../../src/cli/help.ts';
-import { table } from './markdown.ts';
+import { linkTo, table } from './markdown.ts';
 
 /** Every command with its flags, defaults and exit codes. */
-export async function cliPage(): Promise<string> {
+export async function commandsPage(): Promise<string[]> {
   const sections = await Promise.all(
     Object.entries(commands).map(async ([name, { summary, load }]) =>
       commandSection(name, summary, (await load()).default),
@@ -13,20 +13,18 @@ export async function cliPage(): Promise<string> {
   );
   return [
     '# Commands',
-    'Generated from `src/cli` by `npm run docs`. `drill COMMAND --help` prints the same.',
+    '`drill COMMAND --help` prints the same.',
     ...Object.entries(commandGroups).flatMap(([title, group]) => [
       `**${title}**`,
       table(
         ['command', ''],
-        Object.entries(group).map(([name, { summary }]) => [link(name), summary]),
+        Object.entries(group).map(([name, { summary }]) => [linkTo(`drill ${name}`), summary]),
       ),
     ]),
     'Exit codes are 0 for success and 3 if the command could not run, unless listed below.',
     ...sections.flat(),
-  ].join('\n\n');
+  ];
 }
-
-const link = (name: string): string => `[\`drill ${name}\`](#drill-${name.replace(' ', '-')})`;
 
 function commandSection(name: string, summary: string, command: Command): string[] {
   const { flags, examples = {}, notes = [], exitCodes = {} } = command;

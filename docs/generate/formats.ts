@@ -1,0 +1,61 @@
+import { readFileSync } from 'node:fs';
+import { manifestSchema } from '../../src/backup/take/manifest.ts';
+import { clusterFile } from '../../src/cluster/external/cluster-file.ts';
+import { planSchema } from '../../src/gameday/plan.ts';
+import { journalEvent } from '../../src/record/journal/events.ts';
+import { runJson } from '../../src/report/formats/run-json.ts';
+import { acceptedFields } from '../../src/report/matrix/accepted.ts';
+import { matrixJson } from '../../src/report/matrix/matrix-json.ts';
+import { drillConfig } from '../../src/run/config.ts';
+import { table } from './markdown.ts';
+import { schemaTable } from './schema.ts';
+import { fieldsOf } from './source.ts';
+
+/** The files that have a JSON schema, by its name in `docs/`. */
+export const schemas = {
+  cluster: { schema: clusterFile, io: 'output', file: '[A cluster file](#cluster-file)' },
+  gameday: {
+    schema: planSchema,
+    io: 'input',
+    file: '[The plan of a game day](#plan-of-a-game-day)',
+  },
+  run: {
+    schema: runJson,
+    io: 'output',
+    file: '`run.json`: the result, figures and checks of a run',
+  },
+  journal: {
+    schema: journalEvent,
+    io: 'output',
+    file: '`journal.jsonl`: the events of a run, one per line',
+  },
+  matrix: { schema: matrixJson, io: 'output', file: '`matrix.json`: the result of several runs' },
+} as const;
+
+export const formatsPage = (): string[] => [
+  '# File formats',
+  'All text files are UTF-8. Editors and validators can use these JSON schemas:',
+  table(
+    ['file', 'schema'],
+    Object.entries(schemas).map(([name, { file }]) => [
+      file,
+      `[${name}.schema.json](../${name}.schema.json)`,
+    ]),
+  ),
+  '## Configuration',
+  '`drill.config.ts` (or `.mts`, `.js`, `.mjs`) exports `defineConfig({ … })` with defaults for `drill run`. Flags override them.',
+  schemaTable(drillConfig, fieldsOf('src/run/config.ts', 'drillConfig')),
+  '## Cluster file',
+  '`drill attach --save FILE` writes this YAML file, and `--on FILE` reads it.',
+  schemaTable(clusterFile),
+  '## Plan of a game day',
+  'A YAML file for `drill gameday`. Its paths are relative to the plan.',
+  schemaTable(planSchema),
+  '## Accepted bugs',
+  '`--accepted FILE` reads a YAML list of known etcd bugs that do not fail a result. Each needs `check`, `issue` or `drills`.',
+  schemaTable(acceptedFields, fieldsOf('src/report/matrix/accepted.ts', 'acceptedFields')),
+  '## Manifest of a backup',
+  '`drill backup` writes `NAME.db`, an ordinary etcd snapshot, and this manifest as `NAME.db.json`.',
+  schemaTable(manifestSchema, fieldsOf('src/backup/take/manifest.ts', 'manifestSchema')),
+  readFileSync('docs/generate/history.md', 'utf8'),
+];
