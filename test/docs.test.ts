@@ -1,4 +1,12 @@
-import { existsSync, globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  globSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { execa } from 'execa';
@@ -130,24 +138,28 @@ const withoutCode = (text: string): string => text.replaceAll(/^ *```.*?^ *```/g
 async function typeErrors(texts: ReadonlyMap<string, string>): Promise<string[]> {
   const folder = mkdtempSync(join(tmpdir(), 'drill-examples-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
+  // Relative imports resolve as in src/assertions, where the example for contributors belongs.
+  const examples = join(folder, 'assertions');
+  mkdirSync(examples);
   for (const [page, text] of texts)
     for (const { 1: example, index } of text.matchAll(/^ *```ts\n(.*?)^ *```/gms)) {
       const lines = '\n'.repeat(text.slice(0, index).split('\n').length);
-      writeFileSync(join(folder, `${page.replaceAll('/', '-')}@${index}.mts`), lines + example);
+      writeFileSync(join(examples, `${page.replaceAll('/', '-')}@${index}.mts`), lines + example);
     }
   const config = {
     extends: resolve('tsconfig.json'),
     compilerOptions: {
       typeRoots: [resolve('node_modules/@types')],
+      rootDirs: [folder, resolve('src')],
       declaration: false,
       noUnusedLocals: false,
     },
-    include: ['*.mts'],
+    include: ['assertions/*.mts'],
   };
   writeFileSync(join(folder, 'tsconfig.json'), JSON.stringify(config));
   const tsc = resolve('node_modules/typescript/bin/tsc');
-  const { all } = await execa(process.execPath, [tsc, '--checkers', '2'], {
-    cwd: folder,
+  const { all } = await execa(process.execPath, [tsc, '--project', folder, '--checkers', '2'], {
+    cwd: examples,
     reject: false,
     all: true,
   });

@@ -1,9 +1,5 @@
 import type { Assertion } from '../../src/assertions/assertion.ts';
-import {
-  chosen,
-  generalAssertions,
-  kubernetesAssertions,
-} from '../../src/assertions/registry.ts';
+import { chosen, generalAssertions, kubernetesAssertions } from '../../src/assertions/registry.ts';
 import { rehearsalAssertions } from '../../src/assertions/rehearsal-checks.ts';
 import { converges } from '../../src/assertions/converges.ts';
 import { durable } from '../../src/assertions/durable.ts';
