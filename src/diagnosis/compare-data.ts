@@ -1,6 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { MemberStatus } from '../etcd/admin-answers.ts';
 import { type EtcdAdmin, patientMs } from '../etcd/admin.ts';
+import { compareHashes } from '../etcd/compare-hashes.ts';
 import { compareUnhashed, type ListingAdmin } from '../etcd/compare-unhashed.ts';
 import { emptied, type HashedMember, hashInTurn, mostHashedBytes } from '../etcd/hash-in-turn.ts';
 import type { Data, Status } from './state.ts';
@@ -57,12 +58,12 @@ export const agrees = (comparison: Comparison): boolean =>
   [...comparison.values()].every(({ differsFrom }) => differsFrom.length === 0);
 
 /** Adds the hashes of voters, if they can be compared, and the differences in these. */
-export async function compareHashes(
+export async function addHashes(
   before: Comparison,
   voters: readonly Asked<HashingAdmin>[],
 ): Promise<Comparison> {
   const answers = await settledHashes(voters);
-  const hashes = areComparable(answers) ? answers.map(({ hash }) => hash) : [];
+  const hashes = compareHashes(answers) === 'unknown' ? [] : answers.map(({ hash }) => hash);
   return amended(before, voters, (index) => {
     const { notHashed: error } = answers[index] ?? {};
     const isTransient = error === emptied.notHashed || /has been compacted/.test(error ?? '');
@@ -84,15 +85,10 @@ export function whyNotToHash(voters: readonly Status[], isUrgent = false): strin
 async function settledHashes(voters: readonly Asked<HashingAdmin>[]): Promise<HashedMember[]> {
   for (let turn = 1; ; turn += 1) {
     const answers = await hashInTurn(voters);
-    const areEqual = new Set(answers.map(({ hash }) => hash)).size === 1;
-    if (!areComparable(answers) || areEqual || turn === tries) return answers;
+    if (compareHashes(answers) !== 'different' || turn === tries) return answers;
     await pause(betweenTriesMs);
   }
 }
-
-const areComparable = (answers: readonly HashedMember[]): boolean =>
-  answers.every(({ hash }) => hash !== undefined) &&
-  new Set(answers.map(({ compactRevision }) => compactRevision)).size === 1;
 
 /** Adds the differences in users and leases, which are in no hash. */
 export async function compareUsersAndLeases(

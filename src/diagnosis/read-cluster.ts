@@ -7,7 +7,7 @@ import { neverStarted } from '../etcd/find-members.ts';
 import { requireSameMembers } from '../etcd/same-members.ts';
 import {
   agrees,
-  compareHashes,
+  addHashes,
   compareRevisions,
   compareUsersAndLeases,
   whyNotToHash,
@@ -237,7 +237,7 @@ async function withData(
   const isCorrupt = hasAlarm(state, 'CORRUPT');
   const goesOn = (): boolean => voters.length > 1 && agrees(comparison);
   if ((comparesValues || isCorrupt) && goesOn() && !whyNotToHash(voters, isCorrupt))
-    comparison = await compareHashes(comparison, voters);
+    comparison = await addHashes(comparison, voters);
   if (comparesValues && !isCorrupt && goesOn())
     comparison = await compareUsersAndLeases(comparison, voters);
   return state.members.map((member) => ({

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { MemberStatus } from '../../src/etcd/admin-answers.ts';
 import {
   type Comparison,
-  compareHashes,
+  addHashes,
   compareRevisions,
   compareUsersAndLeases,
 } from '../../src/diagnosis/compare-data.ts';
@@ -153,7 +153,7 @@ test.for([
       }),
     },
   }));
-  expect((await compareHashes(agreeing, voters)).get('m3')).toEqual({ revision: 9, ...found });
+  expect((await addHashes(agreeing, voters)).get('m3')).toEqual({ revision: 9, ...found });
 });
 
 /** For each member, its leases at each call; the last answer repeats. A member without any refuses. */
