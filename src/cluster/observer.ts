@@ -62,6 +62,9 @@ export function startObserver(
   const nameOfId = (id: string | undefined): string | null =>
     [...ids].find(([, known]) => known === id)?.[0] ?? null;
 
+  const twinOf = (member: Member): string | undefined =>
+    [...ids].find(([name, id]) => name !== member.name && id === ids.get(member.name))?.[0];
+
   const look = async (member: Member): Promise<void> => {
     // A kill is recorded before its signal arrives, so only a missing answer shows that the member is dead.
     const mayAnswer =
@@ -70,12 +73,14 @@ export function startObserver(
     const status = mayAnswer ? await askStatus(member) : undefined;
     if (status) ids.set(member.name, status.memberId);
     const view = status ? viewOf(status, nameOfId(status.leader)) : unknown;
-    const [twin] =
-      [...ids].find(([name, id]) => name !== member.name && id === ids.get(member.name)) ?? [];
+    const twin = twinOf(member);
     if (twin !== undefined && view.reachable) onTwin?.(member, twin);
     const areKnown = twin === undefined && members().every(({ name }) => ids.has(name));
     if (onUnknownLeader && areKnown && status?.leader && view.leader === null)
       return onUnknownLeader(status.leader);
+    record(member, view);
+  };
+  const record = (member: Member, view: MemberView): void => {
     const before = views.get(member.name) ?? unknown;
     // An unreachable member keeps its last term.
     const next = view.reachable ? view : { ...before, reachable: false, leader: null };

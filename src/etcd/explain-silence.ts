@@ -69,7 +69,8 @@ export function isForServersOnly(certificate: X509Certificate): boolean {
 }
 
 /** What to do about an error of the connection; undefined if the error does not tell. */
-export function remedyFor({ target: { address, tls }, error }: Silence): string | undefined {
+export function remedyFor({ target, error }: Silence): string | undefined {
+  const { address, tls } = target;
   const said = messageOf(error);
   if (needsLogin(said)) return 'Log in as root with `--user`, or with `user` in the cluster file.';
   if (learnerRefusal.test(said)) return nameVoter;
@@ -85,6 +86,11 @@ export function remedyFor({ target: { address, tls }, error }: Silence): string 
     return 'The authority in `--cacert` has expired, and new certificates from it do not help: renew its own, for all members and clients. To look at the cluster before, add `--insecure-skip-tls-verify`.';
   const ofCertificate = certificateRemedy(said);
   if (ofCertificate !== undefined) return `${ofCertificate}.`;
+  return handshakeRemedy(said, target);
+}
+
+/** What to do if the member says nothing, or ends the connection before it answers. */
+function handshakeRemedy(said: string, { tls }: EtcdTarget): string | undefined {
   const isSilent = /no (connection|answer) within/.test(said);
   if (!isSilent && !tlsRefusal.test(said)) return undefined;
   if (tls?.cert && new X509Certificate(tls.cert).validToDate < new Date()) return allExpired;
