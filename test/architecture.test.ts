@@ -59,6 +59,16 @@ describe('dependencies point in one direction', () => {
     },
   );
 
+  test('assertions take nothing from report', () => {
+    const fromReport = (folder: string): string[] =>
+      inFolders
+        .filter((path) => folderOf(path) === folder)
+        .flatMap((path) => imports(path))
+        .filter((target) => folderOf(target) === 'report');
+    expect(fromReport('assertions')).toEqual([]);
+    expect(fromReport('cli')).not.toEqual([]);
+  });
+
   test('detects an import of a folder above', () => {
     expect(imports('src/cli/commands.ts')).toContain('src/cli/run.ts');
     expect(upward('src/cluster/cluster.ts', ['src/run/stage.ts', 'src/lib/wait.ts'])).toEqual([
