@@ -1,4 +1,5 @@
-import { firstRevision, epochsOf, type Epoch } from '../record/history/epoch.ts';
+import { firstRevision } from '../record/history/epoch.ts';
+import { epochsOf, type Epoch } from '../record/history/epochs.ts';
 import type { Operation } from '../record/history/operation.ts';
 import {
   eventsOf,

@@ -1,6 +1,6 @@
 import { getCACertificates } from 'node:tls';
 import type { Access, EtcdTarget } from '../etcd/client.ts';
-import type { LoadTarget } from './load.ts';
+import type { LoadTarget } from './load-target.ts';
 import { sleep } from '../lib/wait.ts';
 import pTimeout from 'p-timeout';
 

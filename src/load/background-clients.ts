@@ -3,7 +3,7 @@ import type { HistorySink } from '../record/history/history.ts';
 import { openConnections } from './connections.ts';
 import type { Gate } from './gate.ts';
 import { liveLeases } from './lease-clients.ts';
-import type { LoadTarget } from './load.ts';
+import type { LoadTarget } from './load-target.ts';
 import { useLock } from './lock-clients.ts';
 import { recordedClient, type RecordedClient } from './recorded-client.ts';
 import type { LoadSpec } from './spec.ts';

@@ -1,5 +1,5 @@
 import { type Access, openClient, type EtcdClient } from '../etcd/client.ts';
-import type { LoadTarget } from './load.ts';
+import type { LoadTarget } from './load-target.ts';
 
 /** One client per member, opened when it is first used and closed at the end. */
 export interface Connections {

@@ -5,7 +5,7 @@ import { firstPage, nextPage } from '../etcd/next-page.ts';
 import { wholeRange } from '../record/history/whole-range.ts';
 import type { HistorySink } from '../record/history/history.ts';
 import type { Outcome, RangeRequest, Request } from '../record/history/operation.ts';
-import type { LoadTarget } from './load.ts';
+import type { LoadTarget } from './load-target.ts';
 import type { LoadSpec } from './spec.ts';
 
 /** Above all process ids of loads and probes. */

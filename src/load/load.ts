@@ -1,4 +1,4 @@
-import type { Access, EtcdClient } from '../etcd/client.ts';
+import type { EtcdClient } from '../etcd/client.ts';
 import { whyRejected } from '../facts/is-served.ts';
 import { sleep } from '../lib/wait.ts';
 import type { HistorySink } from '../record/history/history.ts';
@@ -7,17 +7,7 @@ import { openConnections } from './connections.ts';
 import type { Gate } from './gate.ts';
 import { requestSource } from './requests.ts';
 import type { LoadSpec } from './spec.ts';
-
-/** A member's client endpoint. */
-export interface LoadTarget {
-  readonly name: string;
-  /** `host:port` */
-  readonly address: string;
-  /** For clients that need only the keys of the load. */
-  readonly application?: Access;
-  /** For those that read everything, compact or defragment. */
-  readonly root?: Access;
-}
+import type { LoadTarget } from './load-target.ts';
 
 /** Number of operations by outcome. */
 export interface LoadCounts {

@@ -4,7 +4,7 @@ import { eventually, sleep } from '../lib/wait.ts';
 import type { HistorySink } from '../record/history/history.ts';
 import { type WatchRecord, revisionOf } from '../record/history/operation.ts';
 import { wholeRange, ownWatchPrefix } from '../record/history/whole-range.ts';
-import type { LoadTarget } from './load.ts';
+import type { LoadTarget } from './load-target.ts';
 
 /** One watcher on each member, of every key that the history can contain. */
 export interface Watchers {

@@ -1,4 +1,4 @@
-import type { Attachment } from '../cluster/external/attach-cluster.ts';
+import type { Attachment } from '../cluster/external/attachment.ts';
 import type { ClusterSpec } from '../cluster/spec.ts';
 import type { Engine, EtcdImage } from '../docker/engine.ts';
 import type { Invocation } from '../record/journal/events.ts';

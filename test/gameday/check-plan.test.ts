@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import type { KeptBackup } from '../../src/backup/take/rotate.ts';
 import { type Lacks, lacksOfHost } from '../../src/cluster/external/limits.ts';
-import type { HostEtcd } from '../../src/cluster/external/host-etcd.ts';
+import type { HostEtcd } from '../../src/cluster/external/host-process.ts';
 import { identifyMembers } from '../../src/cluster/external/identify-members.ts';
 import {
   checkOwnCluster,

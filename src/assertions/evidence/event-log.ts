@@ -1,4 +1,4 @@
-import type { Epoch } from '../../record/history/epoch.ts';
+import type { Epoch } from '../../record/history/epochs.ts';
 import { type WatchEvent, type WatchRecord, revisionOf } from '../../record/history/operation.ts';
 import { isWhole } from '../../record/history/whole-range.ts';
 import { effectsOf } from './effects.ts';

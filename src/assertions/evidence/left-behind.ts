@@ -1,5 +1,6 @@
 import { formatDuration } from '../../lib/duration.ts';
-import { epochTitle, type Epoch } from '../../record/history/epoch.ts';
+import { epochTitle } from '../../record/history/epoch.ts';
+import type { Epoch } from '../../record/history/epochs.ts';
 import type { Operation } from '../../record/history/operation.ts';
 import type { Violation } from '../../record/verdict.ts';
 import { amount } from '../../lib/format.ts';

@@ -7,7 +7,8 @@ import {
   type Finding,
   type PropertyName,
 } from '../../checker/result.ts';
-import { epochTitle, firstRevision, epochsOf, type Epoch } from '../../record/history/epoch.ts';
+import { epochTitle, firstRevision } from '../../record/history/epoch.ts';
+import { epochsOf, type Epoch } from '../../record/history/epochs.ts';
 import type { History } from '../../record/history/history.ts';
 import { revisionOf, type Operation } from '../../record/history/operation.ts';
 import type { JournalEventOf } from '../../record/journal/events.ts';

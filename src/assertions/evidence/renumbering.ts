@@ -1,4 +1,4 @@
-import type { Epoch } from '../../record/history/epoch.ts';
+import type { Epoch } from '../../record/history/epochs.ts';
 import { effectsOf } from './effects.ts';
 import { describeEvent } from './event-log.ts';
 

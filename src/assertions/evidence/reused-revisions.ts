@@ -1,9 +1,5 @@
-import {
-  type Epoch,
-  epochsOf,
-  type EpochStart,
-  type RecordedEpochStart,
-} from '../../record/history/epoch.ts';
+import type { EpochStart, RecordedEpochStart } from '../../record/history/epoch.ts';
+import { type Epoch, epochsOf } from '../../record/history/epochs.ts';
 import type { KeyValue } from '../../record/history/operation.ts';
 import { observed, type RecordedRun } from '../../record/journal/recorded-run.ts';
 import { latestEvents } from './differences.ts';

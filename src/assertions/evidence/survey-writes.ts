@@ -1,4 +1,5 @@
-import { firstRevision, type Epoch } from '../../record/history/epoch.ts';
+import { firstRevision } from '../../record/history/epoch.ts';
+import type { Epoch } from '../../record/history/epochs.ts';
 import type { Operation } from '../../record/history/operation.ts';
 import type { Violation } from '../../record/verdict.ts';
 import { amount, sentenceCase } from '../../lib/format.ts';

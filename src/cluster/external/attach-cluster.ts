@@ -4,13 +4,12 @@ import { beginDisposable } from '../../lib/begin.ts';
 import { DrillError, exitCode } from '../../lib/errors.ts';
 import { type Cluster, clusterOf, withElection } from '../cluster.ts';
 import { awaitFirstLeader } from '../first-leader.ts';
-import { type Guardian, openGuardian } from '../guardian.ts';
+import { openGuardian } from '../guardian.ts';
 import { warnLost } from '../leases/lease.ts';
 import { guestLeaseHolder } from '../leases/lease-holder.ts';
-import type { Member, ToolsOpener } from '../member.ts';
+import type { Member } from '../member.ts';
 import { readOnlyMembership } from '../membership.ts';
 import { startObserver } from '../observer.ts';
-import type { ClusterStart } from '../started/cluster-start.ts';
 import { removeRun } from '../started/remove-run.ts';
 import { startedEvent } from '../started/start-cluster.ts';
 import { watchStalls } from '../stalls.ts';
@@ -18,34 +17,15 @@ import { toolsOf } from '../started/tools-container.ts';
 import { attachContainer } from './attach-container.ts';
 import { attachEndpoint } from './attach-endpoint.ts';
 import { attachHost } from './attach-host.ts';
-import { type Starts, trackStarts } from './await-start.ts';
+import { trackStarts } from './await-start.ts';
 import { rememberState } from './compare-state.ts';
 import { guarded } from './guard-faults.ts';
 import { isOutOfReach } from './limits.ts';
 import { lockCluster } from './lock-cluster.ts';
-import { type QuorumGuard, quorumGuard } from './quorum-guard.ts';
+import { quorumGuard } from './quorum-guard.ts';
 import type { SidecarEngine } from './sidecar-engine.ts';
 import type { SurveyedMember } from './survey.ts';
-
-export interface Attachment extends Omit<ClusterStart, 'images' | keyof SidecarEngine> {
-  /** Undefined if no member runs in a container. */
-  readonly docker: SidecarEngine | undefined;
-  readonly members: readonly SurveyedMember[];
-  /** What the owner of the cluster allows. */
-  readonly rules: { readonly allowQuorumLoss: boolean };
-}
-
-/** What the members of an attached cluster have in common. */
-export interface MemberAttachment extends Attachment {
-  readonly quorum: QuorumGuard;
-  readonly starts: Starts;
-}
-
-/** What its members in containers need besides. */
-export interface ContainerAttachment extends SidecarEngine {
-  readonly tools: ToolsOpener;
-  readonly guardian: Guardian;
-}
+import type { Attachment, ContainerAttachment } from './attachment.ts';
 
 /** Attaches to a running cluster that drill did not start. Its members stay as they are. */
 export async function attachCluster(attachment: Attachment): Promise<Cluster> {

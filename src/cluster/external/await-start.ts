@@ -1,7 +1,7 @@
 import { formatDuration } from '../../lib/duration.ts';
 import { sleep } from '../../lib/wait.ts';
 import type { Member } from '../member.ts';
-import type { Attachment } from './attach-cluster.ts';
+import type { ClusterStart } from '../started/cluster-start.ts';
 import type { QuorumGuard } from './quorum-guard.ts';
 
 const withinMs = 120_000;
@@ -21,7 +21,7 @@ export interface Starts {
 export function trackStarts(
   voters: () => readonly Pick<Member, 'state'>[],
   quorum: Pick<QuorumGuard, 'isCut'>,
-  { nowMs, write, signal }: Pick<Attachment, 'nowMs' | 'write' | 'signal'>,
+  { nowMs, write, signal }: Pick<ClusterStart, 'nowMs' | 'write' | 'signal'>,
 ): Starts {
   const silentSince = new Map<Restarted, number>();
   // etcd serves clients only once it has joined a quorum. Waiting for a member that is cut off would prolong the cut.

@@ -1,9 +1,6 @@
-import { isIP } from 'node:net';
-import { endpointOf, isWildcard } from '../../etcd/endpoint.ts';
-import { type EtcdInvocation, urlsIn } from '../../etcd/settings.ts';
+import type { EtcdInvocation } from '../../etcd/settings.ts';
 import { quoted } from '../../lib/advice.ts';
 import { DrillError } from '../../lib/errors.ts';
-import type { Listener } from '../fault.ts';
 import { parseSettings } from './parse-settings.ts';
 import { latestMs, printChanged } from './start-files.ts';
 
@@ -30,16 +27,6 @@ export class BrokenSettings extends DrillError {
       `Cannot read ${where}, the configuration file of etcd: ${reason.split('\n', 1)[0]?.replace(/:$/, '')}. Repair it, or etcd may not start again.`,
     );
   }
-}
-
-/** Where etcd listens for clients. Empty if that is not set. */
-export function clientListenersOf(invocation: EtcdInvocation): Listener[] {
-  return urlsIn(invocation, 'listen-client-urls').flatMap((url) => {
-    if (!/^https?:.*:\d+\/?$/.test(url)) return [];
-    const { address } = endpointOf(url.replace('//localhost:', '//127.0.0.1:'), 'http');
-    const [, ip = '', port] = /^\[?(.*?)\]?:(\d+)$/.exec(address) ?? [];
-    return { port: Number(port), ...(isIP(ip) !== 0 && !isWildcard(address) && { ip }) };
-  });
 }
 
 /** Whether a command runs etcd: directly, or behind a shell or `tini`. An application with `--host etcd` does not. */

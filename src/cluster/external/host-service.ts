@@ -3,8 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { parseDocument } from 'yaml';
 import { quoted } from '../../lib/advice.ts';
 import { settingOf } from '../../etcd/settings.ts';
-import type { HostEtcd } from './host-etcd.ts';
-import type { Mount } from './limits.ts';
+import type { HostEtcd } from './host-process.ts';
 
 /** What runs an etcd on a host. */
 export interface HostService {
@@ -219,3 +218,10 @@ export const startLeftPods = `${podFolders}
 pod_folders | sort -u | while read -r folder; do
 ${bringBack('"$folder"')}
 done`;
+
+/** A folder as etcd sees it. */
+export interface Mount {
+  readonly path: string;
+  /** Where its files are, if they do not survive a restart: `on a tmpfs, which…` */
+  readonly lost?: string;
+}

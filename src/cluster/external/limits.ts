@@ -7,9 +7,10 @@ import { isSwitchedOn } from '../../etcd/is-switched-on.ts';
 import { listed, nameList } from '../../lib/listed.ts';
 import type { Session } from '../session.ts';
 import { type EtcdInvocation, settingOf } from '../../etcd/settings.ts';
-import type { HostEtcd } from './host-etcd.ts';
+import type { HostEtcd } from './host-process.ts';
 import { isK3s, serviceOf } from './host-service.ts';
 import { peerUrlOf } from './peer-address.ts';
+import type { Mount } from './host-service.ts';
 
 /** Programs of a host that faults use. */
 export const hostPrograms = ['flock', 'iptables', 'perl', 'pkill', 'ss', 'tc'] as const;
@@ -175,13 +176,6 @@ export const deletedFiles =
 
 export const otherFolder =
   'its files are not where its configuration file says, which has changed since its start. If that names another folder now, undo the edit, or move the files while it is stopped. Otherwise replace the member';
-
-/** A folder as etcd sees it. */
-export interface Mount {
-  readonly path: string;
-  /** Where its files are, if they do not survive a restart: `on a tmpfs, which…` */
-  readonly lost?: string;
-}
 
 /** The innermost mount of a folder decides, and the last one of those with the same path. */
 export const whyDataIsLost = (

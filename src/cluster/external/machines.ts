@@ -10,7 +10,8 @@ import { type EtcdInvocation, namesIn, settingOf } from '../../etcd/settings.ts'
 import { remarksOn } from './data-files.ts';
 import { inspectMember } from './find-containers.ts';
 import { pidOf } from './describe-host.ts';
-import { editedIdentity, type HostEtcd, readHostEtcd } from './host-etcd.ts';
+import { editedIdentity, readHostEtcd } from './host-etcd.ts';
+import type { HostEtcd } from './host-process.ts';
 import { isK3s } from './host-service.ts';
 import { urlFlags } from '../../diagnosis/read-command-line.ts';
 import type { Place } from './identify-members.ts';

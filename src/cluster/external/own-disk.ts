@@ -1,6 +1,6 @@
 import { quoted } from '../../lib/advice.ts';
 import type { Session } from '../session.ts';
-import type { HostEtcd } from './host-etcd.ts';
+import type { HostEtcd } from './host-process.ts';
 import { isK3s } from './host-service.ts';
 
 /** Whoever else would notice a full disk. In containers, Docker's own files are behind `/etc/hosts`. */

@@ -1,6 +1,8 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { quoted } from '../../lib/advice.ts';
-import type { Session } from '../session.ts';
+
+/** Only the identity of a session matters here. */
+type Session = object;
 
 /** A fault was reverted automatically during its injection, which has stopped. */
 export class RevertedMeanwhile extends Error {

@@ -5,7 +5,7 @@ import { defineFault, along } from '../define-fault.ts';
 import { passAll } from './packet-queue.ts';
 import { type PingPlan, type Pings, medianRttMs } from './ping.ts';
 import { linksTowards, shapeTraffic } from './shape-traffic.ts';
-import type { Shape } from './shaper.ts';
+import type { Shape } from './shape.ts';
 
 interface Delay {
   /** One way, so the round trip grows by the same time. */

@@ -3,18 +3,8 @@ import { type FaultTarget, FaultNotVerified, StateNotRestored } from '../../clus
 import { alreadyShaped, linkNumber } from './fault-number.ts';
 import { readRules } from './iptables-counters.ts';
 import { addChainTo, removeChainFrom } from './iptables-rules.ts';
-import type { NoShaper, ShapedLink, Shaper } from './shaper.ts';
-
-/** What a packet queue does to the packets of a link. */
-export interface QueuePlan {
-  readonly delayMs: number;
-  readonly jitterMs: number;
-  readonly distribution: 'uniform' | 'normal';
-  /** Share of lost packets, from 0 to 1. */
-  readonly loss: number;
-  /** Mean number of packets lost in a row. */
-  readonly burst: number;
-}
+import type { NoShaper, ShapedLink, Shaper } from './shape.ts';
+import type { QueuePlan } from './shape.ts';
 
 /** Lets all packets pass at once. */
 export const passAll: QueuePlan = {

@@ -8,7 +8,8 @@ import { DrillError } from '../../lib/errors.ts';
 import { shellPhases } from '../define-fault.ts';
 import { type Link, linksBetween } from './member-links.ts';
 import type { PingPlan, Pings } from './ping.ts';
-import { type Shape, type ShapedLink, type Shaper, shaperFor } from './shaper.ts';
+import { shaperFor } from './shaper.ts';
+import type { Shape, ShapedLink, Shaper } from './shape.ts';
 import { verifyNoBypass } from './verify-no-bypass.ts';
 import {
   type Effects,

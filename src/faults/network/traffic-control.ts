@@ -2,7 +2,7 @@ import { type FaultTarget, FaultNotVerified } from '../../cluster/fault.ts';
 import { DrillError } from '../../lib/errors.ts';
 import { byHand } from '../define-fault.ts';
 import { alreadyShaped, faultNumber, linkNumber } from './fault-number.ts';
-import type { NoShaper, ShapedLink, Shaper } from './shaper.ts';
+import type { NoShaper, ShapedLink, Shaper } from './shape.ts';
 
 /** Handle of the root qdisc that all faults of a device share, in hexadecimal. */
 const root = 'd411:';

@@ -2,7 +2,7 @@ import { type FaultTarget, FaultNotVerified, StateNotRestored } from '../../clus
 import { retryWithin } from '../../lib/wait.ts';
 import { forEachMember } from './member-links.ts';
 import { type PingPlan, type Pings, ping } from './ping.ts';
-import type { ShapedLink } from './shaper.ts';
+import type { ShapedLink } from './shape.ts';
 
 /** The measured effect on each link. */
 export type Effects = Map<ShapedLink, { readonly evidence: string; readonly pings: Pings }>;

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { leftBehind, noteLeftBehind, rpoMs } from '../../../src/assertions/evidence/left-behind.ts';
-import type { Epoch } from '../../../src/record/history/epoch.ts';
+import type { Epoch } from '../../../src/record/history/epochs.ts';
 import { put } from '../../fixtures/run-builder.ts';
 
 const next = { kind: 'restore', startedMs: 9000, restoredRevision: 3, state: () => [] } as const;

@@ -7,18 +7,15 @@ import { timeoutsOf } from '../../../src/cluster/external/member-timeouts.ts';
 import type { SurveyedMember } from '../../../src/cluster/external/survey.ts';
 import type { FaultTarget } from '../../../src/cluster/fault.ts';
 import { namesIn, settingOf } from '../../../src/etcd/settings.ts';
-import {
-  clientListenersOf,
-  parseFile,
-  printFile,
-} from '../../../src/cluster/external/etcd-settings.ts';
+import { parseFile, printFile } from '../../../src/cluster/external/etcd-settings.ts';
+import { clientListenersOf } from '../../../src/cluster/external/client-listeners.ts';
 import {
   chooseEtcd,
   clientFilesOf,
   clientUrlsOf,
   etcdOf,
-  type HostEtcd,
 } from '../../../src/cluster/external/host-etcd.ts';
+import type { HostEtcd } from '../../../src/cluster/external/host-process.ts';
 import { startsEtcd } from '../../../src/cluster/external/find-containers.ts';
 import { differencesFrom, settingsOf } from '../../../src/cluster/external/machines.ts';
 import { clientRules } from '../../../src/faults/network/iptables-rules.ts';

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import type { HostEtcd } from '../../../src/cluster/external/host-etcd.ts';
+import type { HostEtcd } from '../../../src/cluster/external/host-process.ts';
 import { serviceOf, startsCommand } from '../../../src/cluster/external/host-service.ts';
 import { temporaryFolder } from '../../fixtures/snapshots.ts';
 

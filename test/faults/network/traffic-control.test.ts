@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { FaultTarget } from '../../../src/cluster/fault.ts';
 import { linkNumber } from '../../../src/faults/network/fault-number.ts';
-import type { ShapedLink, Shaper } from '../../../src/faults/network/shaper.ts';
+import type { ShapedLink, Shaper } from '../../../src/faults/network/shape.ts';
 import { trafficControl } from '../../../src/faults/network/traffic-control.ts';
 
 const minor = linkNumber('f1', 0).toString(16);
