@@ -4,7 +4,8 @@ import { beginDisposable } from '../../lib/begin.ts';
 import { DrillError } from '../../lib/errors.ts';
 import { readHealth } from '../health.ts';
 import type { Member } from '../member.ts';
-import type { Attachment } from './attach-cluster.ts';
+import { noAbilities } from './abilities.ts';
+import type { Attachment } from './attachment.ts';
 import type { IdentifiedMember } from './identify-members.ts';
 import { peerUrlOf } from './peer-address.ts';
 
@@ -18,12 +19,11 @@ export async function attachEndpoint(
     openClient(target),
   );
   return {
+    ...noAbilities(refuse),
     name,
     address: target.address,
     container: target.address,
-    session: { run: refuse, must: refuse, [Symbol.asyncDispose]: async () => undefined },
     etcdContainer: target.address,
-    tools: refuse,
     clientAddress: target.address,
     hasTls: target.tls !== undefined,
     peerUrl: peerUrlOf(info),
@@ -32,24 +32,11 @@ export async function attachEndpoint(
     admin: openAdmin(client),
     image: { reference: target.address, version: status.version, source: 'running cluster' },
     state: 'running',
-    process: refuse,
-    ending: refuse,
     health: () => readHealth(client),
     hasNoShell: true,
     hasNoLog: true,
     logExcerpt: () => [],
-    start: refuse,
-    stop: refuse,
-    kill: refuse,
-    pause: refuse,
-    resume: refuse,
     record: () => undefined,
-    restart: refuse,
-    discard: refuse,
-    renewCertificates: refuse,
-    addAccess: refuse,
-    files: refuse,
-    tool: refuse,
     [Symbol.asyncDispose]: async () => undefined,
   };
 }

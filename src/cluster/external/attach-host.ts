@@ -11,9 +11,10 @@ import { readHealth } from '../health.ts';
 import { keepLease, registerUndo, warnLost } from '../leases/lease.ts';
 import { type Output, openMemberLog } from '../member-log.ts';
 import type { Member, MemberState } from '../member.ts';
+import { noAbilities } from './abilities.ts';
 import { inUsualFormat } from '../parse-log.ts';
-import type { MemberAttachment } from './attach-cluster.ts';
-import { clientListenersOf } from './etcd-settings.ts';
+import type { MemberAttachment } from './attachment.ts';
+import { clientListenersOf } from './client-listeners.ts';
 import { guardStop } from './guard-faults.ts';
 import { pidOf } from './describe-host.ts';
 import { etcdOf, findHostEtcds } from './host-etcd.ts';
@@ -186,6 +187,7 @@ export async function attachHost(
   watching = watch().catch(() => undefined); // the lease tells that the host cannot be reached
 
   const member: Member = {
+    ...noAbilities(refuse),
     name,
     address,
     container: host,
@@ -197,7 +199,6 @@ export async function attachHost(
     get scripts() {
       return service && scriptsOf(service);
     },
-    tools: refuse,
     clientAddress: target.address,
     clientListeners: clientListenersOf(etcd.invocation),
     hasTls: target.tls !== undefined,
@@ -211,27 +212,18 @@ export async function attachHost(
     },
     // Another etcd may run beside it.
     isUp: async () => (await readPid()) !== 0,
-    process: refuse,
-    ending: refuse,
     health: () => readHealth(client),
     ...(unit === undefined && { hasNoLog: true }),
     logExcerpt: () => memberLog.excerpt(),
     start,
     stop,
     kill: () => takeDown('killed', 'kill'),
-    pause: refuse,
-    resume: refuse,
     record: (next) => become(next),
     async restart(change = {}) {
       if (Object.keys(change).length > 0) await refuse();
       await stop();
       await start();
     },
-    discard: refuse,
-    renewCertificates: refuse,
-    addAccess: refuse,
-    files: refuse,
-    tool: refuse,
     async [Symbol.asyncDispose]() {
       released.abort();
       await client[Symbol.asyncDispose]();
