@@ -43,7 +43,7 @@ import {
   refuseRetagged,
 } from './cell-digests.ts';
 import { type PlannedRun, plannedRuns, readShard } from './planned-runs.ts';
-import { clustersOn } from './clusters-on.ts';
+import { clustersOn } from '../../run/clusters-on.ts';
 import { matrixProgress } from './progress.ts';
 
 interface Compared {

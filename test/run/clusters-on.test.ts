@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { clustersOn } from '../../src/cli/matrix/clusters-on.ts';
+import { clustersOn } from '../../src/run/clusters-on.ts';
 import { capacity } from '../../src/index.ts';
 import type { Cell } from '../../src/run/cells.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { explainError, requireSpace } from '../../../src/cli/recover/explain-error.ts';
+import { explainError, requireSpace } from '../../../src/backup/recover/explain-error.ts';
 import { EtcdError } from '../../../src/etcd/error.ts';
 import { MemberListResponseSchema, StatusResponseSchema } from '../../../src/etcd/proto/etcd_pb.js';
 import { drillHere } from '../../fixtures/drill.ts';

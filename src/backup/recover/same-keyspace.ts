@@ -1,11 +1,10 @@
-import type { CurrentKeys } from '../../backup/recover/current-keys.ts';
-import { lacksOlderKey } from '../../backup/recover/renamed-keys.ts';
+import type { CurrentKeys } from './current-keys.ts';
+import { lacksOlderKey } from './renamed-keys.ts';
 import { openAdmin } from '../../etcd/admin.ts';
 import type { EtcdClient } from '../../etcd/client.ts';
 import { EtcdError, needsLogin } from '../../etcd/error.ts';
 import { isProxy } from '../../etcd/is-proxy.ts';
 import { DrillError, exitCode } from '../../lib/errors.ts';
-import { warnings } from '../screen.ts';
 
 interface Backup {
   readonly path: string;
@@ -21,20 +20,20 @@ interface Doubt {
   readonly flag: 'other-cluster' | 'through-proxy';
 }
 
-/** Refuses `--yes` while it is in doubt that the keys of the backup belong here. Without `--yes`, it only warns. */
+/** Refuses `--yes` while it is in doubt that the keys of the backup belong here. Without `--yes`, it returns the doubts. */
 export async function requireSameKeyspace(
   client: EtcdClient,
   backup: Backup,
   current: CurrentKeys,
   given: Readonly<Record<'yes' | Doubt['flag'], boolean>>,
-): Promise<void> {
+): Promise<string[]> {
   const doubts = await findDoubts(client, backup, current);
   const open = doubts
     .filter(({ flag }) => !given[flag])
     .map(({ text, flag }) => `${text}, add \`--${flag}\`.`);
   if (given.yes && open.length > 0)
     throw new DrillError(`Nothing was written. ${open.join(' ')}`, exitCode.violated);
-  for (const text of open) warnings.write(`drill: Warning: ${text}\n`);
+  return open;
 }
 
 async function findDoubts(

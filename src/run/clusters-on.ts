@@ -1,6 +1,6 @@
-import type { Engine } from '../../docker/engine.ts';
-import type { Cell } from '../../run/cells.ts';
-import { checksOf } from '../../run/judge.ts';
+import type { Engine } from '../docker/engine.ts';
+import type { Cell } from './cells.ts';
+import { checksOf } from './judge.ts';
 
 /** How many clusters run at a time. One with its clients keeps about two cores busy, and needs less than 2 GiB. */
 export const clustersOn = (
