@@ -8,7 +8,7 @@ import { keepFigures } from '../../../src/report/matrix/releases.ts';
 import { matrixOf } from '../../../src/report/matrix/matrix.ts';
 import { type RunResult, readPlans, readRuns } from '../../../src/report/matrix/results.ts';
 import { writeMatrix } from '../../../src/report/matrix/write.ts';
-import { drill } from '../../fixtures/drill.ts';
+import { drillHere } from '../../fixtures/drill.ts';
 import { resultOf, verdictOf } from '../../fixtures/results.ts';
 import { recordingScreen } from '../../fixtures/screen.ts';
 
@@ -101,10 +101,10 @@ test('a merged folder without results is not a pass', async () => {
   const empty = join(folder, 'empty');
   mkdirSync(empty);
   const words = ['merge', results, empty, '--output', join(folder, 'with-empty')];
-  const { exitCode, stdout } = await drill([...words, '--reporter', 'terminal']);
+  const { exitCode, stdout } = await drillHere([...words, '--reporter', 'terminal']);
   expect(exitCode).toBe(2);
   expect(stdout).toContain('has no results. Did its job end too early?');
-  expect((await drill(words.toSpliced(2, 1))).exitCode).toBe(0);
+  expect((await drillHere(words.toSpliced(2, 1))).exitCode).toBe(0);
 });
 
 /** The folder of a comparison in which the candidate takes twice as long to elect a leader. */
@@ -132,7 +132,12 @@ test.each(['json', 'junit'])(
   'a figure that got worse in a comparison with the report %s fails the merged result',
   async (reporter) => {
     const place = await writeComparison(`compared-${reporter}`, 10, [reporter]);
-    const { exitCode, stdout } = await drill(['merge', place, '--output', join(folder, 'worse')]);
+    const { exitCode, stdout } = await drillHere([
+      'merge',
+      place,
+      '--output',
+      join(folder, 'worse'),
+    ]);
     expect(stdout).toContain('Time to elect a leader got worse in kill members=3');
     expect(exitCode).toBe(1);
   },
@@ -143,13 +148,13 @@ test('a comparison counts in the merged result, whatever its wording', async () 
   const path = join(place, 'matrix.json');
   const text = readFileSync(path, 'utf8');
   writeFileSync(path, text.replace('compared with', 'against').replaceAll('got worse', 'rose'));
-  const { exitCode } = await drill(['merge', place, '--output', join(folder, 'rose')]);
+  const { exitCode } = await drillHere(['merge', place, '--output', join(folder, 'rose')]);
   expect(exitCode).toBe(1);
 });
 
 test('a comparison without enough runs makes the merged result inconclusive', async () => {
   const place = await writeComparison('few', 2);
-  const { exitCode, stdout } = await drill(['merge', place, '--output', join(folder, 'open')]);
+  const { exitCode, stdout } = await drillHere(['merge', place, '--output', join(folder, 'open')]);
   expect(stdout).toContain('not enough runs');
   expect(exitCode).toBe(2);
 });
@@ -157,13 +162,13 @@ test('a comparison without enough runs makes the merged result inconclusive', as
 test('a merged result does not replace the reports of a run', async () => {
   const place = join(folder, 'single');
   cpSync('reports/sample', place, { recursive: true });
-  const { exitCode, stderr } = await drill(['merge', place, '--output', place]);
+  const { exitCode, stderr } = await drillHere(['merge', place, '--output', place]);
   expect([exitCode, stderr]).toEqual([3, expect.stringContaining('the reports of a single run')]);
 });
 
 test('a merged result does not replace the result of a comparison', async () => {
   const place = await writeComparison('replaced', 10);
-  const { exitCode, stderr } = await drill(['merge', place, '--output', place]);
+  const { exitCode, stderr } = await drillHere(['merge', place, '--output', place]);
   expect(stderr).toContain('has the result of a comparison');
   expect(exitCode).toBe(3);
 });
@@ -171,7 +176,7 @@ test('a merged result does not replace the result of a comparison', async () => 
 test('`drill run` does not resume a comparison, whose findings it would replace', async () => {
   const place = await writeComparison('resumed', 10);
   writeFileSync(join(place, 'plan.json'), JSON.stringify({ schema: 1, seed: 1, cells: [] }));
-  const { exitCode, stderr } = await drill(['run', 'kill', '--list', '--resume', place]);
+  const { exitCode, stderr } = await drillHere(['run', 'kill', '--list', '--resume', place]);
   expect(stderr).toContain('has the result of a comparison. Resume it with `drill compare`.');
   expect(exitCode).toBe(3);
 });
