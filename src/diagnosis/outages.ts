@@ -1,4 +1,5 @@
 import { sum } from 'simple-statistics';
+import type { Period } from '../lib/period.ts';
 import type { MemberState, Probe } from './state.ts';
 
 /** Longer than a few lost packets or an election explain. */
@@ -7,9 +8,7 @@ export const outageMs = 5000;
 const lateMs = 1000;
 
 /** Probes in a row that a member did not serve. */
-export interface Outage {
-  readonly fromMs: number;
-  readonly toMs: number;
+export interface Outage extends Period {
   /** Nothing listened. A refusal comes through a network that works. */
   readonly wasRefused: boolean;
   /** It may have been a restart. */

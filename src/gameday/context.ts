@@ -1,7 +1,8 @@
 import type { Day } from './day.ts';
 import type { StageEnd } from './judge-stage.ts';
 import type { Condition, Plan, PrometheusCondition, Stage } from './plan.ts';
-import type { Blindness, Lag, Reading, Span } from './reading.ts';
+import type { Blindness, Lag, Reading } from './reading.ts';
+import type { Period } from '../lib/period.ts';
 
 /** What the stages of a day need from the world. Spans end now. */
 export interface StageContext {
@@ -14,8 +15,11 @@ export interface StageContext {
     readonly nowMs: () => number;
     readonly sleep: (ms: number, signal: AbortSignal) => Promise<void>;
   };
-  readonly read: (condition: Condition, span: Span) => Promise<Reading>;
-  readonly wasBlind: (condition: PrometheusCondition, span: Span) => Promise<Blindness | undefined>;
+  readonly read: (condition: Condition, span: Period) => Promise<Reading>;
+  readonly wasBlind: (
+    condition: PrometheusCondition,
+    span: Period,
+  ) => Promise<Blindness | undefined>;
   readonly lagOf: (condition: PrometheusCondition) => Promise<Lag>;
   /** When the cluster last acknowledged a write. */
   readonly lastWriteMs: () => number;

@@ -7,7 +7,7 @@ import { type EtcdClient, type EtcdTarget, openClient } from '../etcd/client.ts'
 import { DrillError } from '../lib/errors.ts';
 import { shownMs, trackGaps, type WriteGaps } from '../load/write-gaps.ts';
 import { needsLogin } from '../etcd/error.ts';
-import type { Span } from './reading.ts';
+import type { Period } from '../lib/period.ts';
 
 /** Outside the keys that a drill records, whose names begin with a letter. */
 const key = 'drill/!heartbeat';
@@ -55,7 +55,7 @@ export async function startHeartbeat(
   const clients = targets.map((target) => openClient(target));
   // Shorter pauses are only the rhythm of this loop.
   const gaps = trackGaps(nowMs, everyMs);
-  const stalls: Span[] = [];
+  const stalls: Period[] = [];
   const stallWatch = watchOwnStalls(nowMs, (t, lastedMs) =>
     stalls.push({ fromMs: t - lastedMs, toMs: t }),
   );
@@ -88,7 +88,7 @@ export async function startHeartbeat(
       await pause(everyMs);
     }
   };
-  const currentPause = (): Span => ({ fromMs: nowMs() - gaps.sinceLastMs(), toMs: nowMs() });
+  const currentPause = (): Period => ({ fromMs: nowMs() - gaps.sinceLastMs(), toMs: nowMs() });
   const beating = clients.map(beat);
   await Promise.race([first.promise, pause(beginsWithinMs, undefined, { ref: false })]);
   return {
@@ -124,5 +124,5 @@ export async function startHeartbeat(
   };
 }
 
-const overlapMs = (one: Span, other: Span): number =>
+const overlapMs = (one: Period, other: Period): number =>
   Math.max(0, Math.min(one.toMs, other.toMs) - Math.max(one.fromMs, other.fromMs));

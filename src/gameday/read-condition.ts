@@ -3,12 +3,13 @@ import type { Heartbeat } from './heartbeat.ts';
 import { judgeWrites } from './judge-writes.ts';
 import { asksPrometheus, type Condition, defaultMaxGap } from './plan.ts';
 import { read } from './prometheus/read.ts';
-import type { Reading, Span } from './reading.ts';
+import type { Reading } from './reading.ts';
+import type { Period } from '../lib/period.ts';
 
 /** What a condition of any kind says about a span that ends now. */
 export async function readCondition(
   condition: Condition,
-  span: Span,
+  span: Period,
   heartbeat: Pick<Heartbeat, 'pausesSince'>,
 ): Promise<Reading> {
   if (asksPrometheus(condition)) return read(condition, span);

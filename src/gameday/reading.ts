@@ -1,8 +1,4 @@
-/** In milliseconds since the day began. */
-export interface Span {
-  readonly fromMs: number;
-  readonly toMs: number;
-}
+import type { Period } from '../lib/period.ts';
 
 /** What a condition says. Without data it neither holds nor is broken. */
 export interface Reading {
@@ -10,7 +6,7 @@ export interface Reading {
   /** The value, or why there is none. */
   readonly value: string;
   /** When it was broken, if that is over already. */
-  readonly over?: Span;
+  readonly over?: Period;
   /** The longest pause of writes, if it was too long. */
   readonly pausedMs?: number;
   /** It holds, but an alert behind it is pending. */

@@ -5,16 +5,16 @@ import {
   changes,
   type Detour,
   newlyLost,
-  type Span,
   type TrainingRecord,
   type TypedCommand,
 } from './record.ts';
+import type { Period } from '../lib/period.ts';
 
 /** An exercise that has ended, with everything that its page shows. */
 export interface Debriefing extends TrainingRecord {
   readonly endMs: number;
   /** When no write was acknowledged, after the trainee was called. */
-  readonly outages: readonly Span[];
+  readonly outages: readonly Period[];
   /** What is wrong at the end, if the cluster was examined then. */
   readonly problems?: readonly CheckLine[];
   /** Attempts that `restart` discarded. */
@@ -52,7 +52,7 @@ const startsOrStops = ({ text }: TypedCommand): boolean =>
   /^\s*member +(?:start|stop)[\w ]*$/.test(text);
 
 /** Without the outage of the exercise, which the few writes of a member that exits again do not end. */
-function afterWorking(outages: readonly Span[]): readonly Span[] {
+function afterWorking(outages: readonly Period[]): readonly Period[] {
   const first = outages.findIndex(({ fromMs }, index) => {
     const before = outages[index - 1];
     return fromMs > (before ? before.toMs + effectWithinMs : 0);
@@ -162,7 +162,7 @@ export function stopped({ states, endMs }: Pick<Debriefing, 'states' | 'endMs'>)
   const byName = states.toSorted((a, b) => a.member.localeCompare(b.member));
   return [...Map.groupBy(byName, ({ member }) => member)].map(([member, changed]) => ({
     member,
-    spans: changed.flatMap(({ t, state }, index): Span[] =>
+    spans: changed.flatMap(({ t, state }, index): Period[] =>
       state === 'running' ? [] : [{ fromMs: t, toMs: changed[index + 1]?.t ?? endMs }],
     ),
   }));

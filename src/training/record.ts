@@ -30,11 +30,6 @@ export interface TypedCommand {
   code?: number;
 }
 
-export interface Span {
-  readonly fromMs: number;
-  readonly toMs: number;
-}
-
 /** A command that made things worse. */
 export interface Detour {
   readonly command: TypedCommand;

@@ -2,7 +2,8 @@ import { type Answer, query, queryRange } from '../../alerts/prometheus.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { satisfies } from '../comparison.ts';
 import type { PrometheusCondition } from '../plan.ts';
-import { noData, type Reading, type Span } from '../reading.ts';
+import { noData, type Reading } from '../reading.ts';
+import type { Period } from '../../lib/period.ts';
 import { lastRange, startOf } from './server.ts';
 import { promqlOf, ruleProblem, sourcesOf } from './sources.ts';
 
@@ -10,7 +11,7 @@ import { promqlOf, ruleProblem, sourcesOf } from './sources.ts';
 const looksBackAfterMs = 3000;
 
 /** What a condition says about a span that ends now. */
-export async function read(condition: PrometheusCondition, span: Span): Promise<Reading> {
+export async function read(condition: PrometheusCondition, span: Period): Promise<Reading> {
   try {
     const present = await readPresent(condition);
     if (present.state === 'broken' || span.toMs - span.fromMs <= looksBackAfterMs) return present;
@@ -61,7 +62,7 @@ const incomplete = ([warning]: readonly string[]): Reading | undefined =>
 /** A break that came and went between two readings. */
 async function earlierBreak(
   condition: PrometheusCondition,
-  { fromMs, toMs }: Span,
+  { fromMs, toMs }: Period,
 ): Promise<Reading | undefined> {
   const { prometheus, alert, is = '' } = condition;
   const range = await lastRange(prometheus, toMs - fromMs);

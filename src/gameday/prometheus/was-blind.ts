@@ -3,7 +3,8 @@ import { metricOf } from '../../alerts/promql.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { amount } from '../../lib/format.ts';
 import type { PrometheusCondition } from '../plan.ts';
-import type { Blindness, Span } from '../reading.ts';
+import type { Blindness } from '../reading.ts';
+import type { Period } from '../../lib/period.ts';
 import { wrongName } from './wrong-name.ts';
 import { type Scrapes, scrapesOf, twoScrapesSeconds } from './scrapes.ts';
 import { lastRange, type Range, startOf, valueOf } from './server.ts';
@@ -15,7 +16,7 @@ import { ruleProblem, sourcesOf } from './sources.ts';
  */
 export async function wasBlind(
   condition: PrometheusCondition,
-  { fromMs, toMs }: Span,
+  { fromMs, toMs }: Period,
 ): Promise<Blindness | undefined> {
   try {
     return await blindnessIn(condition, await lastRange(condition.prometheus, toMs - fromMs));
