@@ -3,13 +3,14 @@ import {
   globSync,
   mkdirSync,
   mkdtempSync,
+  readdirSync,
   readFileSync,
   rmSync,
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
-import { execa } from 'execa';
+import { API } from 'typescript/unstable/sync';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { documents } from '../docs/generate/documents.ts';
 import { anchorOf, entries, table } from '../docs/generate/markdown.ts';
@@ -102,13 +103,13 @@ describe('links', () => {
   });
 });
 
-// One run of the compiler for all, because each run reads all of src.
-test('the `ts` examples have no type errors, and a wrong one is found', async () => {
+// One run of the compiler for all, because each run parses all of src.
+test('the `ts` examples have no type errors, and a wrong one is found', () => {
   const wrong =
     "Text\n\n```ts\nimport { elects } from 'etcd-drill';\nelects({ whithin: '1s' });\n```";
   const texts = new Map([...pages.map((page) => [page, read(page)] as const), ['wrong.md', wrong]]);
-  expect(await typeErrors(texts)).toEqual([expect.stringMatching(/^wrong\.md\(5,10\).*whithin/)]);
-}, 120_000);
+  expect(typeErrors(texts)).toEqual([expect.stringMatching(/^wrong\.md:5: .*whithin/)]);
+}, 60_000);
 
 function deadLinks(page: string, text: string): string[] {
   const links = [...withoutCode(text).matchAll(/\]\((?!https?:)([^)]+)\)/g)];
@@ -135,7 +136,7 @@ function anchorsIn(text: string): string[] {
 const withoutCode = (text: string): string => text.replaceAll(/^ *```.*?^ *```/gms, '');
 
 /** Compiles each `ts` block as a module of its own. An error names the page and its line there. */
-async function typeErrors(texts: ReadonlyMap<string, string>): Promise<string[]> {
+function typeErrors(texts: ReadonlyMap<string, string>): string[] {
   const folder = mkdtempSync(join(tmpdir(), 'drill-examples-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   // Relative imports resolve as in src/assertions, where the example for contributors belongs.
@@ -156,15 +157,20 @@ async function typeErrors(texts: ReadonlyMap<string, string>): Promise<string[]>
     },
     include: ['assertions/*.mts'],
   };
-  writeFileSync(join(folder, 'tsconfig.json'), JSON.stringify(config));
-  const tsc = resolve('node_modules/typescript/bin/tsc');
-  const { all } = await execa(process.execPath, [tsc, '--project', folder, '--checkers', '2'], {
-    cwd: examples,
-    reject: false,
-    all: true,
+  const project = join(folder, 'tsconfig.json');
+  writeFileSync(project, JSON.stringify(config));
+  // Unlike `tsc`, the API checks only the examples, and not all of src.
+  const compiler = new API({ cwd: folder });
+  onTestFinished(() => compiler.close());
+  const program = compiler.updateSnapshot({ openProjects: [project] }).getProject(project)?.program;
+  if (!program) throw new Error(`The compiler did not open ${project}.`);
+  return readdirSync(examples).flatMap((name) => {
+    const file = join(examples, name);
+    const errors = [
+      ...program.getSyntacticDiagnostics(file),
+      ...program.getSemanticDiagnostics(file),
+    ];
+    const lineAt = (position: number) => read(file).slice(0, position).split('\n').length;
+    return errors.map(({ pos, text }) => `${name.replace(/@.*/, '')}:${lineAt(pos)}: ${text}`);
   });
-  return all
-    .split(/\n(?! )/)
-    .filter((error) => error !== '')
-    .map((error) => error.replace(/@\d+\.mts/, ''));
 }
