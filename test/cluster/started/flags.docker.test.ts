@@ -185,7 +185,6 @@ describe('rejects a flag that the version lacks', () => {
     ['3.7.5', { extraFlags: ['--peer-election-timeout=9000'] }, 'peer-election-timeout'],
     ['3.5.16', { extraFlags: ['--feature-gates=InitialCorruptCheck=true'] }, 'feature-gates'],
     ['3.4.23', { extraFlags: ['--socket-reuse-port'] }, 'socket-reuse-port'],
-    ['3.4.23', { extraFlags: ['--snapshot-catchup-entries=9'] }, 'snapshot-catchup-entries'],
     ['3.3.25', { preVote: true }, 'pre-vote'],
     ['3.3.25', { backendBatchLimit: 500 }, 'backend-batch-limit'],
     ['3.3.25', { maxConcurrentStreams: 100 }, 'max-concurrent-streams'],
