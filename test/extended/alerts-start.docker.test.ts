@@ -77,7 +77,7 @@ test('a run waits only for the chosen rules to clear', async () => {
   const changes: string[] = [];
   const write = (event: JournalEvent): void => {
     if (event.type === 'observation' && event.name === 'alert')
-      changes.push([event.data['rule'], event.data['state']].join(' '));
+      changes.push(`${event.data['rule'] as string} ${event.data['state'] as string}`);
   };
   await using recording = await recordAlerts(
     {

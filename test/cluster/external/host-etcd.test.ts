@@ -101,7 +101,7 @@ test('reads the settings of k3s from the folder that it really uses', async () =
 function withUnit(host: Session, text: string): Session {
   const must = async (script: string) =>
     script.startsWith('systemctl cat') ? text : host.must(script);
-  return { ...host, must } as Session;
+  return { ...host, must };
 }
 
 test.for([
