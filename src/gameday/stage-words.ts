@@ -22,7 +22,8 @@ export async function wordsOf(stage: Stage, place: Place): Promise<string[]> {
     return ['train', exercise, '--without-shell', ...length, ...outputFlag(place)];
   }
   // A plan could not accept that data of the v2 API is missing, and no stage touches it.
-  if (backup !== undefined) return ['backup', '--on', place.cluster, '--to', backup, '--without-v2'];
+  if (backup !== undefined)
+    return ['backup', '--on', place.cluster, '--to', backup, '--without-v2'];
   return rehearsalWords(await requireNewest(rehearse, place, place.isOwn), stage, place);
 }
 

@@ -113,6 +113,7 @@ const foreign = new Set(
     'next-cluster-version-compatible debug enable-v2 encryption-provider-config etcd-compaction-interval log-level',
     'peer-cert-allowed-cn peer-cert-allowed-hostname peer-client-cert-file raft-read-timeout log-outputs log-format',
     'experimental-enable-lease-checkpoint max-request-bytes snapshot-catchup-entries cors peer-trusted-ca-file',
+    'max-wals max-snapshots backend-batch-limit backend-batch-interval max-txn-ops max-concurrent-streams enable-grpc-gateway',
     'datastore-endpoint help host host-whitelist learner peer-client-cert-auth physical recover-skip-hash-check server ulimit version',
   ].flatMap((line) => line.split(' ')),
 );
