@@ -61,7 +61,8 @@ export default scenario(
     },
     short: { hold: '5s' },
     control: {
-      set: { required: '1000000' },
+      // Below the highest rate of the load, so that the load cannot be the limit.
+      set: { required: '900000' },
       violates: ['throughput'],
       because: 'no cluster acknowledges that many writes',
     },
