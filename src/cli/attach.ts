@@ -129,10 +129,11 @@ async function findInFile(path: string): Promise<Found> {
 async function findInContainers(given: Flags, label: string): Promise<Place[]> {
   const engine = await connectEngine({ env: process.env });
   const found = await findContainers(engine, label);
-  return found.flatMap(({ name, address, scheme }) =>
+  return found.flatMap(({ name, address, scheme, isLasting }) =>
     readEndpoints(`${scheme}://${address}`, given, process.env).map((target): Place => ({
       target,
       container: name,
+      isMoving: !isLasting,
     })),
   );
 }

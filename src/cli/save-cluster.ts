@@ -24,8 +24,10 @@ export async function saveCluster(
     );
   const user = members[0]?.target.credentials?.user;
   const file: ClusterFile = {
-    members: members.map(({ target, container, host }) => ({
-      endpoint: endpointText({ scheme: target.tls ? 'https' : 'http', address: target.address }),
+    members: members.map(({ target, container, host, isMoving }) => ({
+      ...(!isMoving && {
+        endpoint: endpointText({ scheme: target.tls ? 'https' : 'http', address: target.address }),
+      }),
       ...(container !== undefined && { container }),
       ...(host !== undefined && { host }),
     })),
@@ -47,7 +49,7 @@ function namesOneOf(members: readonly Place[], path: string): boolean {
     if (error instanceof DrillError) return false;
     throw error;
   }
-  return saved.some(({ endpoint, container }) =>
+  return saved.some(({ endpoint = '', container }) =>
     members.some(
       (member) =>
         member.target.address === endpointOf(endpoint, 'http').address ||

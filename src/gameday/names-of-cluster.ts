@@ -10,8 +10,8 @@ import type { Plan } from './plan.ts';
 export function namesOfCluster({ cluster }: Plan): string[] {
   if (typeof cluster !== 'string') return [''];
   try {
-    return parseClusterFile(cluster).members.map(({ endpoint }) =>
-      endpointOf(endpoint, 'http').address.replace(/^localhost:/, '127.0.0.1:'),
+    return parseClusterFile(cluster).members.map(({ endpoint, container = '' }) =>
+      endpointOf(endpoint ?? container, 'http').address.replace(/^localhost:/, '127.0.0.1:'),
     );
   } catch (error) {
     if (!(error instanceof DrillError)) throw error;

@@ -12,6 +12,7 @@ import { readBytes, readText } from '../../lib/read-text.ts';
 import { describeIssue } from '../../lib/schema-issue.ts';
 import type { Place } from './identify-members.ts';
 import { hostPattern, openHostShell } from './ssh.ts';
+import { locateContainer } from './target-now.ts';
 
 const file = z.string().min(1);
 const host = z.string().regex(hostPattern, 'expected ssh://user@host, or a name that `ssh` knows');
@@ -20,14 +21,22 @@ const host = z.string().regex(hostPattern, 'expected ssh://user@host, or a name 
 export const clusterFile = z.strictObject({
   members: z
     .array(
-      z.strictObject({
-        endpoint: z
-          .string()
-          .regex(endpointPattern, 'expected host:port, http://host:port or https://host:port')
-          .describe('The client URL, as reached from this machine'),
-        container: file.optional().describe('The Docker container that runs the member'),
-        host: host.optional().describe('The host that runs the member, for the system’s `ssh`'),
-      }),
+      z
+        .strictObject({
+          endpoint: z
+            .string()
+            .regex(endpointPattern, 'expected host:port, http://host:port or https://host:port')
+            .optional()
+            .describe(
+              'The client URL, as reached from this machine; default: that of the container',
+            ),
+          container: file.optional().describe('The Docker container that runs the member'),
+          host: host.optional().describe('The host that runs the member, for the system’s `ssh`'),
+        })
+        .refine(
+          ({ endpoint, container }) => (endpoint ?? container) !== undefined,
+          'expected an `endpoint` or a `container`',
+        ),
     )
     .min(1)
     .describe('All members of the cluster'),
@@ -56,16 +65,20 @@ export async function readClusterFile(path: string, env: NodeJS.ProcessEnv): Pro
   if (user !== undefined && !password)
     throw new DrillError(`${path} names the user ${user}: set DRILL_PASSWORD to the password.`);
   const credentials = user !== undefined && { user, password: () => password ?? '' };
-  return members.map(({ endpoint, ...where }) => {
-    const { scheme, address } = endpointOf(endpoint, tls === undefined ? 'http' : 'https');
+  const places = members.map(async ({ endpoint, ...where }): Promise<Place> => {
+    const { scheme, address } =
+      endpoint === undefined
+        ? await locateContainer(where.container ?? '')
+        : endpointOf(endpoint, tls === undefined ? 'http' : 'https');
     const target: EtcdTarget = {
       member: address,
       address,
       ...(scheme === 'https' && { tls: access ?? {} }),
       ...(credentials && { credentials }),
     };
-    return { target, ...where };
+    return { target, ...where, ...(endpoint === undefined && { isMoving: true }) };
   });
+  return Promise.all(places);
 }
 
 /** If the host with the certificates is down, as in an outage, others usually have theirs at the same paths. */

@@ -8,30 +8,35 @@ import { type EtcdInvocation, urlsIn } from '../../etcd/settings.ts';
 import { namesEtcd } from './etcd-settings.ts';
 import { invocationOf, readInvocation } from './read-invocation.ts';
 
-/** A running container of somebody else's that runs etcd, and how this machine reaches its client port. */
+/** A container of somebody else's that runs etcd, and how this machine reaches its client port. */
 export interface EtcdContainer {
   readonly name: string;
-  /** `host:port` */
+  /** `host:port`. One that leads nowhere if the container is stopped, and gets its address only when it starts. */
   readonly address: string;
+  /** The address is the same after a restart. */
+  readonly isLasting: boolean;
   readonly scheme: 'http' | 'https';
 }
 
-/** Finds the containers with a label, such as `com.docker.compose.project=staging`, that run etcd. */
+/** Finds the containers with a label, such as `com.docker.compose.project=staging`, that run etcd or would. */
 export async function findContainers(engine: Engine, label: string): Promise<EtcdContainer[]> {
   const listed = await docker(engine, `find containers with the label ${label}`, () =>
-    engine.docker.listContainers({ filters: { label: [label] } }),
+    engine.docker.listContainers({ all: true, filters: { label: [label] } }),
   );
-  const all = await Promise.all(listed.map(({ Id }) => inspectMember(engine, Id)));
+  // `docker compose run` leaves such containers behind.
+  const lasting = listed.filter(({ Labels }) => Labels['com.docker.compose.oneoff'] !== 'True');
+  const all = await Promise.all(lasting.map(({ Id }) => inspectMember(engine, Id)));
   const named = all.filter((info) => startsEtcd(invocationOf(info).command));
+  const running = all.filter(({ State }) => State.Running && !State.Restarting);
   const found = await Promise.all(
-    (named.length > 0 ? named : await withEtcdProcess(engine, all)).map(async (info) =>
+    (named.length > 0 ? named : await withEtcdProcess(engine, running)).map(async (info) =>
       reach(info, engine, await readInvocation(engine, info)),
     ),
   );
   if (found.length > 0) return found.toSorted((a, b) => (a.name < b.name ? -1 : 1));
   throw new DrillError(
     listed.length === 0
-      ? `No running container has the label ${label}. Start the cluster, or see \`docker ps --format '{{.Names}} {{.Labels}}'\`.`
+      ? `No container has the label ${label}. Create the cluster, or see \`docker ps --all --format '{{.Names}} {{.Labels}}'\`.`
       : `${listed.length} containers have the label ${label}, but none runs a program called etcd. Choose another label, or use \`--endpoints\`.`,
   );
 }
@@ -64,7 +69,9 @@ export async function inspectMember(
   return { ...info, NetworkSettings, HostConfig: { ...info.HostConfig, PortBindings } };
 }
 
-type PortBindings = Readonly<Record<string, readonly { readonly HostPort?: string }[]>>;
+type PortBindings = Readonly<
+  Record<string, readonly { readonly HostIp?: string; readonly HostPort?: string }[]>
+>;
 
 export function reach(
   info: Docker.ContainerInspectInfo,
@@ -72,33 +79,39 @@ export function reach(
   invocation: EtcdInvocation = invocationOf(info),
 ): EtcdContainer {
   const { scheme, address, host, port } = listenerOf(invocation);
-  const { Networks, Ports } = info.NetworkSettings;
-  const published = Ports[`${port}/tcp`]?.[0];
-  const addresses = (['IPAddress', 'GlobalIPv6Address'] as const)
-    .flatMap((kind) => Object.values(Networks).flatMap((network) => network[kind] || []))
-    .map(hostIn);
-  // In several networks, etcd may listen in only one.
-  const inside = addresses.includes(host) ? host : addresses[0];
   const name = info.Name.slice(1);
-  if (info.HostConfig.NetworkMode === 'host' && location.kind !== 'beside') {
-    const own = isWildcard(address) ? '127.0.0.1' : host;
-    return {
-      name,
-      address: `${location.kind === 'remote' ? location.address : own}:${port}`,
-      scheme,
-    };
-  }
-  const isLasting = hasFixedPort(info, port) || location.kind === 'remote' || !inside;
-  if (published && isLasting && location.kind !== 'beside') {
-    const from = location.kind === 'remote' ? location.address : loopbackFor(published.HostIp);
-    return { name, address: `${from}:${published.HostPort}`, scheme };
-  }
-  if (inside && location.kind !== 'remote') return { name, address: `${inside}:${port}`, scheme };
+  const at = (to: string, isLasting: boolean) => ({ name, address: to, scheme, isLasting });
+  const remote = location.kind === 'remote' ? location.address : undefined;
+  const isBeside = location.kind === 'beside';
+  if (info.HostConfig.NetworkMode === 'host' && !isBeside)
+    return at(`${remote ?? (isWildcard(address) ? '127.0.0.1' : host)}:${port}`, true);
+  const fixed = fixedPortOf(info, port);
+  const published = info.NetworkSettings.Ports[`${port}/tcp`]?.[0] ?? fixed;
+  const inside = addressInside(info, host);
+  if (published && (fixed ?? remote ?? !inside) && !isBeside)
+    return at(`${remote ?? loopbackFor(published.HostIp)}:${published.HostPort}`, Boolean(fixed));
+  if (inside && remote === undefined) return at(`${inside.ip}:${port}`, inside.isFixed);
+  // No resolver answers for this domain.
+  if (!info.State.Running || info.State.Restarting) return at(`${name}.invalid:${port}`, false);
   throw new DrillError(
-    info.State.Running && !info.State.Restarting
-      ? `The client port of ${name} cannot be reached from this machine: publish port ${port}, or name the members with \`--endpoints\`.`
-      : `The container ${name} is not running. Try again when it is.`,
+    `The client port of ${name} cannot be reached from this machine: publish port ${port}, or name the members with \`--endpoints\`.`,
   );
+}
+
+/** A stopped container has an address only if it asks for one. In several networks, etcd may listen in only one. */
+function addressInside({ NetworkSettings }: Docker.ContainerInspectInfo, listener: string) {
+  const kinds = [
+    ['IPAddress', 'IPv4Address'],
+    ['GlobalIPv6Address', 'IPv6Address'],
+  ] as const;
+  const all = kinds.flatMap(([given, asked]) =>
+    Object.values(NetworkSettings.Networks).flatMap((network) => {
+      const fixed = (network.IPAMConfig as Partial<Record<string, string>> | null)?.[asked];
+      const ip = network[given] || fixed;
+      return ip ? { ip: hostIn(ip), isFixed: Boolean(fixed) } : [];
+    }),
+  );
+  return all.find(({ ip }) => ip === listener) ?? all[0];
 }
 
 /** The client port of etcd that is most likely to be reached from outside. */
@@ -113,13 +126,12 @@ function listenerOf(invocation: EtcdInvocation) {
 }
 
 /** Docker chooses another port at every start, unless one was asked for. */
-function hasFixedPort({ HostConfig }: Docker.ContainerInspectInfo, port: string): boolean {
+function fixedPortOf({ HostConfig }: Docker.ContainerInspectInfo, port: string) {
   const asked = (HostConfig.PortBindings as PortBindings | undefined)?.[`${port}/tcp`]?.[0];
-  return Number(asked?.HostPort) > 0;
+  return Number(asked?.HostPort) > 0 ? asked : undefined;
 }
 
-const loopbackFor = (ip: string): string =>
-  /^(0\.0\.0\.0|::|)$/.test(ip) ? '127.0.0.1' : hostIn(ip);
+const loopbackFor = (ip = ''): string => (/^(0\.0\.0\.0|::|)$/.test(ip) ? '127.0.0.1' : hostIn(ip));
 
 /** Whether a container's command starts etcd, also with a script as in Bitnami's image. */
 export const startsEtcd = (command: readonly string[]): boolean =>

@@ -7,13 +7,14 @@ import { quoted } from '../../lib/advice.ts';
 import { DrillError, explained } from '../../lib/errors.ts';
 import { hostIn } from '../../lib/own-address.ts';
 import type { Session } from '../session.ts';
+import { portsOf } from './describe/describe-member.ts';
 import { describeHost } from './describe-host.ts';
 import { type EtcdInvocation, settingOf, urlsIn } from '../../etcd/settings.ts';
 import { BrokenSettings, parseFile, printFile } from './etcd-settings.ts';
 import { dataFilesIn, isFull, printDataFiles, whyCannotStart } from './data-files.ts';
 import { isK3s, type Manifest, manifestsOf, mountsOfPod, mountsOfUnit } from './host-service.ts';
 import { deletedFiles, orphaned, otherFolder, whyDataIsLost } from './limits.ts';
-import { type TaggedLines, taggedLines } from './tagged-lines.ts';
+import { sectionsIn, type TaggedLines, taggedLines } from './tagged-lines.ts';
 import { readUnitChanges } from './unit-changes.ts';
 import type { HostEtcd } from './host-process.ts';
 
@@ -25,7 +26,7 @@ export async function findHostEtcds(session: Session, host: string): Promise<Hos
     throw new DrillError(
       `${host} has no \`pgrep\`, which drill needs to find etcd. Install procps there, or use \`--endpoints\`.`,
     );
-  const processes = processesIn(lines);
+  const processes = sectionsIn(lines, 'process');
   const members = processes.filter((each) => each('folder').length > 0);
   const own = members.filter((each) => each('network').length === 0);
   if (members.length === 0)
@@ -169,12 +170,6 @@ export async function readHostEtcd(
   return { ...etcd, ...(lost !== undefined && { lost }) };
 }
 
-/** A function for each process, which returns its lines of one kind. */
-function processesIn(lines: readonly string[]): TaggedLines[] {
-  const starts = lines.flatMap((line, index) => (line.startsWith('process ') ? [index] : []));
-  return starts.map((start, index) => taggedLines(lines.slice(start, starts[index + 1])));
-}
-
 /** The etcd of a host that `which` names by its unit or client port; needed if there are several. */
 export function chooseEtcd(
   found: readonly HostEtcd[],
@@ -185,11 +180,13 @@ export function chooseEtcd(
     (etcd) =>
       which === undefined ||
       [which, `${which}.service`].includes(etcd.unit ?? '') ||
-      portsOf(etcd).includes(which),
+      portsOf(etcd.invocation).includes(which),
   );
   const [only, another] = fits;
   if (only !== undefined && another === undefined) return only;
-  const list = found.map((etcd) => `${host}/${portsOf(etcd)[0]} (${etcd.unit ?? etcd.folder})`);
+  const list = found.map(
+    (etcd) => `${host}/${portsOf(etcd.invocation)[0]} (${etcd.unit ?? etcd.folder})`,
+  );
   throw new DrillError(
     only === undefined
       ? `${host} runs no etcd \`${which}\`, only ${list.join(', ')}.`
@@ -238,11 +235,6 @@ export function clientUrlsOf({ invocation }: HostEtcd, address: string): string[
 }
 
 const isOwnUrl = (url: string): boolean => isOwnAddress(endpointOf(url, 'http').address);
-
-const portsOf = ({ invocation }: HostEtcd): string[] => {
-  const urls = urlsIn(invocation, 'listen-client-urls');
-  return urls.length === 0 ? ['2379'] : urls.map((url) => url.split(':').at(-1) ?? '');
-};
 
 /** Files of the host that clients can use, if it demands certificates. */
 export function clientFilesOf({ invocation, cwd = '/' }: HostEtcd) {

@@ -72,7 +72,7 @@ export const stoppedWith = ({ boundUnits = [], pid = 0 }: HostEtcd): string =>
 done`;
 
 /** The kubelet ignores files that start with a dot, so it stops the pod when its manifest gets such a name. */
-const aside = '.stopped-by-drill.';
+export const aside = '.stopped-by-drill.';
 
 function staticPod(manifest: string): HostService {
   const [folder, file] = [dirname(manifest), basename(manifest)];

@@ -17,6 +17,8 @@ export interface Place {
   readonly container?: string | undefined;
   /** For `ssh`. */
   readonly host?: string | undefined;
+  /** Docker chooses its address at every start, so a cluster file has none. */
+  readonly isMoving?: boolean;
 }
 
 /** A member of a cluster that drill did not start. */

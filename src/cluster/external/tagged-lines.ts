@@ -6,3 +6,9 @@ export const taggedLines =
   (lines: readonly string[]): TaggedLines =>
   (tag) =>
     lines.flatMap((line) => (line.startsWith(`${tag} `) ? [line.slice(tag.length + 1)] : []));
+
+/** Splits such output before each line with this word. */
+export function sectionsIn(lines: readonly string[], tag: string): TaggedLines[] {
+  const starts = lines.flatMap((line, index) => (line.startsWith(`${tag} `) ? [index] : []));
+  return starts.map((start, index) => taggedLines(lines.slice(start, starts[index + 1])));
+}

@@ -57,7 +57,10 @@ test.for([
     /host is "-oProxyCommand=x"/,
   ],
   ['members: []', /cluster\.members/],
-  ['members: [{ host: etcd-1 }]', /cluster\.members\.0\.endpoint is missing\.$/],
+  [
+    'members: [{ host: etcd-1 }]',
+    /cluster\.members\.0 is .*: expected an `endpoint` or a `container`\.$/,
+  ],
   ['# nothing', /staging\.yaml is empty/],
   ['members: [', /is not YAML/],
   [

@@ -53,15 +53,29 @@ test('reaches a container at the port and with the TLS of its configuration file
   });
 });
 
-test.for([
-  [{ Running: true }, 'publish port 2379'],
-  [{ Running: false }, 'The container etcd1 is not running'],
-  [{ Running: true, Restarting: true }, 'The container etcd1 is not running'],
-] as const)('says why a container in the state %j has no address', ([State, why]) => {
-  const info = {
+const local = { location: { kind: 'local' } } as Engine;
+const withoutAddress = (State: object, network: object = {}, PortBindings: object = {}) =>
+  ({
     ...inNetwork('a', 'http://0.0.0.0:2379'),
     State,
-    NetworkSettings: { Networks: {}, Ports: {} },
-  };
-  expect(() => reach(info as never, { location: { kind: 'local' } } as Engine)).toThrow(why);
+    HostConfig: { PortBindings },
+    NetworkSettings: { Networks: { a: network }, Ports: {} },
+  }) as never;
+
+test('says why a running container has no address', () => {
+  expect(() => reach(withoutAddress({ Running: true }), local)).toThrow('publish port 2379');
 });
+
+test.for([
+  [{ Running: false }, {}, {}, 'etcd1.invalid:2379', false],
+  [{ Running: true, Restarting: true }, {}, {}, 'etcd1.invalid:2379', false],
+  [{ Running: false }, { IPAMConfig: { IPv4Address: '10.1.0.2' } }, {}, '10.1.0.2:2379', true],
+  [{ Running: false }, {}, published, '[::1]:12379', true],
+  [{ Running: true }, { IPAddress: '10.1.0.2' }, {}, '10.1.0.2:2379', false],
+] as const)(
+  'knows whether the address of a container in the state %j with %j and %j lasts',
+  ([state, network, ports, address, isLasting]) => {
+    const found = reach(withoutAddress(state, network, ports), local);
+    expect(found).toMatchObject({ address, isLasting });
+  },
+);

@@ -34,55 +34,57 @@ export async function findServers(
 ): Promise<FoundServers> {
   const warnings: string[] = [];
   const found = await Promise.all(
-    parseClusterFile(file).members.map(async ({ endpoint, host }) => {
-      const settings: Settings = host
-        ? await ask(host, distribution).catch((error: unknown) => {
-            if (!(error instanceof DrillError)) throw error;
-            warnings.push(`${host} was not asked for its folder: ${error.message}`);
-            return { joins: true };
-          })
-        : { joins: true, doubt: `${file} names no host for it` };
-      const { folder, config, checksum, doubt, wal } = settings;
-      if (wal !== undefined)
-        throw new DrillError(
-          `${settings.name ?? host} keeps its log apart, in ${wal}. Restore with \`--member\` and \`--wal-dir\` on each host.`,
-        );
-      if (doubt !== undefined)
-        warnings.push(
-          `the data folder of ${host ?? endpoint} is unknown: ${doubt}. Its step stops unless it finds the usual settings`,
-        );
-      const { address } = endpointOf(endpoint, 'https');
-      const member =
-        members.find(
-          ({ name, clientUrls }) =>
-            name === settings.name ||
-            clientUrls.some((url) => endpointOf(url, 'https').address === address),
-        ) ??
-        members.find(
-          (each) => each.clientUrls.length === 0 && address.startsWith(`${peerHost(each)}:`),
-        );
-      if (member === undefined)
-        throw new DrillError(
-          `${host ?? endpoint} in ${file} is not a member of the backed-up cluster, which has ${members.map(nameOf).join(', ')}. If it joined after the backup, stop its control plane and take it out of the file; it must join again after the restore. Otherwise correct the file, or leave out \`--on\`.`,
-        );
-      const { peerUrls: now = member.peerUrls } = settings;
-      const isMoved = !now.some((url) => member.peerUrls.includes(url));
-      if (isMoved && !newAddresses)
-        throw new DrillError(
-          `By its manifest, ${nameOf(member)} is at ${now.join(',')}, but was at ${member.peerUrls.join(',')} in the backup. If the host has moved, confirm that with \`--new-addresses\`. Otherwise correct \`--initial-advertise-peer-urls\` in its etcd.yaml.`,
-        );
-      const [usual] = serversIn([member], distribution);
-      const server = {
-        name: nameOf(member),
-        peerUrls: isMoved ? now : member.peerUrls,
-        host: host ?? usual?.host ?? member.name,
-        folder: folder ?? usualFolder[distribution],
-        isRead: folder !== undefined,
-        ...(config && { config }),
-        ...(checksum && { checksum }),
-      };
-      return { member, server, joins: settings.joins ?? false };
-    }),
+    parseClusterFile(file)
+      .members.map((each) => ({ ...each, endpoint: each.endpoint ?? '' }))
+      .map(async ({ endpoint, host }) => {
+        const settings: Settings = host
+          ? await ask(host, distribution).catch((error: unknown) => {
+              if (!(error instanceof DrillError)) throw error;
+              warnings.push(`${host} was not asked for its folder: ${error.message}`);
+              return { joins: true };
+            })
+          : { joins: true, doubt: `${file} names no host for it` };
+        const { folder, config, checksum, doubt, wal } = settings;
+        if (wal !== undefined)
+          throw new DrillError(
+            `${settings.name ?? host} keeps its log apart, in ${wal}. Restore with \`--member\` and \`--wal-dir\` on each host.`,
+          );
+        if (doubt !== undefined)
+          warnings.push(
+            `the data folder of ${host ?? endpoint} is unknown: ${doubt}. Its step stops unless it finds the usual settings`,
+          );
+        const { address } = endpointOf(endpoint, 'https');
+        const member =
+          members.find(
+            ({ name, clientUrls }) =>
+              name === settings.name ||
+              clientUrls.some((url) => endpointOf(url, 'https').address === address),
+          ) ??
+          members.find(
+            (each) => each.clientUrls.length === 0 && address.startsWith(`${peerHost(each)}:`),
+          );
+        if (member === undefined)
+          throw new DrillError(
+            `${host ?? endpoint} in ${file} is not a member of the backed-up cluster, which has ${members.map(nameOf).join(', ')}. If it joined after the backup, stop its control plane and take it out of the file; it must join again after the restore. Otherwise correct the file, or leave out \`--on\`.`,
+          );
+        const { peerUrls: now = member.peerUrls } = settings;
+        const isMoved = !now.some((url) => member.peerUrls.includes(url));
+        if (isMoved && !newAddresses)
+          throw new DrillError(
+            `By its manifest, ${nameOf(member)} is at ${now.join(',')}, but was at ${member.peerUrls.join(',')} in the backup. If the host has moved, confirm that with \`--new-addresses\`. Otherwise correct \`--initial-advertise-peer-urls\` in its etcd.yaml.`,
+          );
+        const [usual] = serversIn([member], distribution);
+        const server = {
+          name: nameOf(member),
+          peerUrls: isMoved ? now : member.peerUrls,
+          host: host ?? usual?.host ?? member.name,
+          folder: folder ?? usualFolder[distribution],
+          isRead: folder !== undefined,
+          ...(config && { config }),
+          ...(checksum && { checksum }),
+        };
+        return { member, server, joins: settings.joins ?? false };
+      }),
   );
   const absent = members.filter(
     (each) => !found.some(({ member }) => nameOf(member) === nameOf(each)),
