@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { extract } from 'tar-stream';
 import { type Announce, type Engine, labels } from '../docker/engine.ts';
-import { pullImage } from '../docker/images/from-registry.ts';
+import { pullIfMissing } from '../docker/images/from-registry.ts';
 import { cacheFolder } from '../docker/setup/cache-folder.ts';
 import { hasProgram, runProgram } from '../docker/setup/run-program.ts';
 import { DrillError, messageOf } from '../lib/errors.ts';
@@ -45,16 +45,8 @@ export async function findPrometheus(
 }
 
 async function fromImage(to: string, engine: Engine, announce: Announce): Promise<void> {
-  const { docker } = engine;
-  const isHere = await docker
-    .getImage(image)
-    .inspect()
-    .then(
-      () => true,
-      () => false,
-    );
-  if (!isHere) await pullImage({ engine, announce }, image);
-  const container = await docker.createContainer({
+  await pullIfMissing({ engine, announce }, image);
+  const container = await engine.docker.createContainer({
     Image: image,
     Labels: { [labels.kind]: 'probe' },
   });

@@ -39,7 +39,7 @@ export interface Detour {
 const changing = [
   /\bmember +(?:start|stop)\b/,
   /\bapiserver +restart\b/,
-  /\bkubectl\b.* (?:apply|create|delete|edit|patch|replace)\b/,
+  /\bkubectl\b.* (?:apply|create|delete|edit|label|patch|replace)\b/,
   /\betcdctl\b.* (?:put|del|txn|compact(?:ion)?|defrag|move-leader|disarm|restore|enable|disable|grant|revoke|add|remove|promote|update)\b/,
   /\betcdutl\b.* (?:restore|defrag|migrate)\b/,
   /(?<![\w-])(?:rm|mv|cp|dd|ln|chmod|chown|rsync|tee|truncate|fallocate|install|nano|vim?|openssl req(?!.* -noout\b)|openssl x509 .*-out) /,

@@ -282,7 +282,7 @@ To repeat this exercise, use its seed: ${seed}.
 `;
 }
 
-const kubernetesHelp = `  kubectl   \`kubectl --context m2 get --raw /apis/shop.example.com/v1/items\`
+const kubernetesHelp = `  kubectl   \`kubectl --context m2 get items\`
   apiserver restart an API server: \`apiserver restart m2\`
 `;
 

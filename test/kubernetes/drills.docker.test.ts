@@ -8,11 +8,11 @@ import { temporaryFolder } from '../fixtures/snapshots.ts';
 
 const own = ['objects-kept', 'api-servers-current', 'informers-current'];
 
-// The first build takes longer than a test waits for its run to start.
+// The first download may take longer than a test waits for its run to start.
 beforeAll(async () => {
   const engine = await connectEngine({ env: process.env });
   await ensureApiServer({ engine, announce: printSteps(process.stderr) });
-}, 1_800_000);
+}, 600_000);
 
 const run = async (...words: string[]) => {
   await using started = await startRun([...words, '--kubernetes', '--short']);

@@ -49,7 +49,7 @@ export async function startApiServer(
     const container = await engine.docker.createContainer({
       name,
       Image: image,
-      Entrypoint: ['apiserver', ...flagsFor(member)],
+      Entrypoint: ['kube-apiserver', ...flagsFor(member)],
       User: '0',
       // Otherwise Docker puts bytes between the lines of its log.
       Tty: true,
@@ -61,6 +61,8 @@ export async function startApiServer(
         }),
         SecurityOpt: ['no-new-privileges'],
         CapDrop: ['ALL'],
+        // The program in the official image has this file capability, and does not start without it.
+        CapAdd: ['NET_BIND_SERVICE'],
       },
     });
     await container.putArchive(files(credentials.server), { path: '/' });
@@ -72,8 +74,7 @@ export async function startApiServer(
   });
 }
 
-/** Without what needs other parts of Kubernetes, such as admission by webhooks. */
-const flagsFor = ({ hasTls }: Member): string[] => [
+const flagsFor = ({ hasTls, address }: Member): string[] => [
   `--etcd-servers=${hasTls ? 'https' : 'http'}://127.0.0.1:2379`,
   ...(hasTls
     ? [
@@ -82,40 +83,21 @@ const flagsFor = ({ hasTls }: Member): string[] => [
         `--etcd-keyfile=${accessFolder}/root-key.pem`,
       ]
     : []),
-  '--etcd-prefix=/registry',
-  '--bind-address=0.0.0.0',
+  `--advertise-address=${address}`,
   `--secure-port=${apiPort}`,
   `--tls-cert-file=${pki}/cert.pem`,
   `--tls-private-key-file=${pki}/key.pem`,
   `--client-ca-file=${pki}/ca.pem`,
-  ...['kubeconfig', 'authentication-kubeconfig', 'authorization-kubeconfig'].map(
-    (flag) => `--${flag}=${pki}/unused`,
-  ),
-  '--authentication-skip-lookup',
-  '--authorization-always-allow-paths=/*',
-  '--enable-priority-and-fairness=false',
-  `--disable-admission-plugins=${[
-    'NamespaceLifecycle',
-    'MutatingAdmissionWebhook',
-    'ValidatingAdmissionWebhook',
-    'ValidatingAdmissionPolicy',
-    'MutatingAdmissionPolicy',
-  ].join(',')}`,
+  '--anonymous-auth=false',
+  '--service-cluster-ip-range=10.96.0.0/24',
+  `--service-account-issuer=https://${apiServerName}`,
+  `--service-account-key-file=${pki}/cert.pem`,
+  `--service-account-signing-key-file=${pki}/key.pem`,
 ];
-
-/** It must name another API server, which is never asked. */
-const unused = `apiVersion: v1
-kind: Config
-clusters: [{name: none, cluster: {server: 'https://127.0.0.1:1'}}]
-contexts: [{name: none, context: {cluster: none, user: none}}]
-users: [{name: none}]
-current-context: none
-`;
 
 function files(server: ApiCredentials['server']): Readable {
   const tar = pack();
-  tar.entry({ name: 'tmp', type: 'directory', mode: 0o1777 });
-  for (const [name, content] of Object.entries({ ...server, unused: Buffer.from(unused) }))
+  for (const [name, content] of Object.entries(server))
     tar.entry({ name: `${pki.slice(1)}/${name}`, mode: 0o600 }, content);
   tar.finalize();
   return Readable.from(tar);

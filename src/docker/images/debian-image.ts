@@ -4,7 +4,7 @@ import { proxyArguments } from '../proxy-arguments.ts';
 import { buildImage } from './build-image.ts';
 import { missingPackages } from './debian-rootfs.ts';
 import type { ImageContext } from './etcd-image.ts';
-import { pullImage } from './from-registry.ts';
+import { pullIfMissing } from './from-registry.ts';
 
 export interface DebianImage {
   /** Debian's image to build on, such as `debian:trixie-slim`. */
@@ -51,9 +51,8 @@ async function fromDockerfile(
   { base, packages, setUp = [], labels, tag }: DebianImage,
 ): Promise<string> {
   const { engine } = context;
-  // A build would pull it without the user's login. An image that was loaded by hand needs no registry.
-  const here = await engine.docker.listImages({ filters: { reference: [base] } });
-  if (here.length === 0) await pullImage(context, base);
+  // A build would pull it without the user's login.
+  await pullIfMissing(context, base);
   const commands = [
     'apt-get update',
     `apt-get install -y --no-install-recommends ${packages.join(' ')}`,

@@ -1,31 +1,50 @@
+import { existsSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import { DrillError } from '../../lib/errors.ts';
-import { hasProgram } from '../setup/run-program.ts';
+import { engineErrorText } from '../docker-errors.ts';
+import { condaPrograms, installFromConda } from '../setup/conda.ts';
+import { findProgram, hasProgram } from '../setup/run-program.ts';
 import { binariesTar } from './binaries-tar.ts';
 import type { ImageContext } from './etcd-image.ts';
 import { findOrBuild, imageLabels } from './find-or-build.ts';
-import { withGoPrograms } from './go-programs.ts';
+import { contentDigest } from './from-directory.ts';
+import { pullIfMissing } from './from-registry.ts';
 import { importImage } from './import-image.ts';
 
-/** `k8s.io/kubernetes` is no Go module that others can build, so there is only the part for custom resources. */
-const modules = { apiserver: 'k8s.io/apiextensions-apiserver' } as const;
-const version = '0.37.2';
+export const kubernetesVersion = '1.34.3';
 
-/** The id of an image with Kubernetes' API server for custom resources. Builds it if necessary. */
+const program = 'kube-apiserver';
+const officialImage = `registry.k8s.io/${program}:v${kubernetesVersion}`;
+export const serverPackage = `kubernetes-server=${kubernetesVersion}`;
+
+/** An image with `kube-apiserver`: the program in `PATH`, or else the official image, or else the build of conda-forge. */
 export async function ensureApiServer(context: ImageContext): Promise<string> {
-  const { engine } = context;
-  const key = `go:${modules.apiserver}@${version}`;
-  const title = 'Building an API server of Kubernetes with Go, which takes minutes the first time';
-  return findOrBuild(context, { key, title }, async () => {
-    if (!hasProgram('go'))
+  const fromConda = join(condaPrograms(serverPackage), program);
+  const here = findProgram(program) ?? [fromConda].find(existsSync);
+  if (here !== undefined) return imageOfProgram(context, here);
+  try {
+    await pullIfMissing(context, officialImage);
+    return officialImage;
+  } catch (error) {
+    if (!hasProgram('micromamba'))
       throw new DrillError(
-        '`--kubernetes` and the exercises with Kubernetes need an API server, which drill builds with Go. Install Go (https://go.dev/dl).',
+        `Cannot pull ${officialImage}: ${engineErrorText(error)}. Load that image into Docker, or put \`${program}\` for Linux into PATH.`,
       );
-    const { architecture } = engine;
-    return withGoPrograms({ modules, version, architecture }, async (files) =>
-      importImage(engine, await binariesTar(files), {
-        labels: imageLabels(key),
-        name: { repo: 'etcd-drill/apiserver', tag: version },
-      }),
-    );
-  });
+  }
+  await installFromConda(serverPackage, context.announce);
+  return imageOfProgram(context, fromConda);
+}
+
+/** Builds of Kubernetes need no library, but some are started by the dynamic linker. */
+const linkers = ['/lib64/ld-linux-x86-64.so.2', '/lib/ld-linux-aarch64.so.1'];
+
+/** The id of an image with only this program of Kubernetes. */
+export async function imageOfProgram(context: ImageContext, file: string): Promise<string> {
+  const key = `program:${await contentDigest([file])}`;
+  return findOrBuild(context, { key, title: `Building an image with ${file}` }, async () =>
+    importImage(context.engine, await binariesTar([file], linkers.filter(existsSync)), {
+      labels: imageLabels(key),
+      name: { repo: `etcd-drill/${basename(file)}`, tag: key.slice(-12) },
+    }),
+  );
 }

@@ -56,8 +56,14 @@ async function findPulled(engine: Engine, reference: string): Promise<EtcdImage 
   return { reference: pinned, version, source: `registry:${reference}` };
 }
 
+/** An image that was loaded by hand needs no registry. */
+export async function pullIfMissing(context: ImageContext, reference: string): Promise<void> {
+  const here = await context.engine.docker.listImages({ filters: { reference: [reference] } });
+  if (here.length === 0) await pullImage(context, reference);
+}
+
 /** Gives up if the registry is silent for 10 s. The step is printed only once the image is found. */
-export async function pullImage(
+async function pullImage(
   { engine, announce }: ImageContext,
   reference: string,
 ): Promise<void> {

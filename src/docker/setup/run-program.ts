@@ -37,11 +37,14 @@ export async function runProgram(
 }
 
 /** Whether a program is on this machine's PATH. */
-export function hasProgram(program: string): boolean {
-  const folders = (process.env['PATH'] ?? '').split(delimiter);
-  return folders.some((folder) => {
+export const hasProgram = (program: string): boolean => findProgram(program) !== undefined;
+
+/** The file of a program on this machine's PATH. */
+export function findProgram(program: string): string | undefined {
+  const files = (process.env['PATH'] ?? '').split(delimiter).map((folder) => join(folder, program));
+  return files.find((file) => {
     try {
-      accessSync(join(folder, program), constants.X_OK);
+      accessSync(file, constants.X_OK);
       return true;
     } catch {
       return false;

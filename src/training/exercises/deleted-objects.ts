@@ -73,7 +73,7 @@ export const deletedObjects: Exercise = {
     {
       say: [
         'Does etcd have the object? `etcdctl get --prefix --keys-only /registry/shop.example.com/`',
-        'etcd does not have it, and every API server lists it: `kubectl --context m2 get --raw /apis/shop.example.com/v1/items | jq -r .items[].metadata.name`. Where do the API servers get it from?',
+        'etcd does not have it, and every API server lists it: `kubectl --context m2 get items`. Where do the API servers get it from?',
         'API servers remember what they have seen, and watch etcd for changes from the last revision on. The restore removed the object without a delete event, so they never learn that it is gone.',
         'Restart every API server: `apiserver restart m1`, and so on. They then read everything again.',
       ],
@@ -89,8 +89,7 @@ export const deletedObjects: Exercise = {
     {
       title: 'Try whether updates get through, and restart every API server',
       commands: `
-kubectl get --raw ${objectsPath}/coffee | jq '.metadata.labels = {tried: "yes"}' >coffee.json
-kubectl replace --raw ${objectsPath}/coffee -f coffee.json
+kubectl label item coffee tried=yes
 ${restartServers}`,
     },
     {
