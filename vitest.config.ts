@@ -94,7 +94,7 @@ export default defineConfig({
         },
       },
       {
-        // Drills with API servers of Kubernetes, which take minutes to build.
+        // Drills with API servers of Kubernetes, and drills and restores on three control planes of kubeadm.
         test: {
           name: 'kubernetes',
           include: ['test/kubernetes/**/*.docker.test.ts'],

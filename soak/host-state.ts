@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { docker } from '../test/fixtures/docker/docker.ts';
-import type { StagingHosts } from '../test/fixtures/docker/staging-hosts.ts';
+import type { Hosts } from '../test/fixtures/docker/hosts.ts';
 
 /** Everything that a fault changes on a host: rules, the state of etcd, its manifest, and the space on its disk. */
 const state = `for table in filter raw mangle; do iptables -t $table -S; done | grep -v 'dport 22 ' # the cut of SSH
@@ -9,15 +9,14 @@ ps -C etcd -o comm=,stat= | sed 's/T.*/paused/; s/[SRD].*/runs/'
 ls -A /etc/kubernetes/manifests 2>/dev/null
 df /var/lib/etcd | awk 'NR > 1 { print ($5 + 0 > 90) ? "disk full" : "space left" }'`;
 
-const withinMs = 10_000;
-
-export const stateOf = async ({ names }: StagingHosts): Promise<string> =>
+export const stateOf = async ({ names }: Hosts): Promise<string> =>
   (await Promise.all(names.map((host) => docker(['exec', host, 'sh', '-c', state])))).join('\n');
 
-/** Waits until the hosts are as before, for 10 s at most. */
+/** Waits until the hosts are as before. */
 export async function awaitState(
-  hosts: StagingHosts,
+  hosts: Hosts,
   before: string,
+  withinMs = 10_000,
 ): Promise<{ readonly revertedMs: number; readonly left: string }> {
   const sinceMs = performance.now();
   for (;;) {

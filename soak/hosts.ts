@@ -1,7 +1,9 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { docker } from '../test/fixtures/docker/docker.ts';
-import { type StagingHosts, startStagingHosts } from '../test/fixtures/docker/staging-hosts.ts';
+import type { Hosts } from '../test/fixtures/docker/hosts.ts';
+import { startStagingHosts } from '../test/fixtures/docker/staging-hosts.ts';
 import { drill, startRun } from '../test/fixtures/drill.ts';
+import { startKubeadmCluster } from '../test/fixtures/kubeadm/cluster.ts';
 import { temporaryFolder } from '../test/fixtures/snapshots.ts';
 import { until } from '../test/fixtures/until.ts';
 import { awaitState, stateOf } from './host-state.ts';
@@ -10,7 +12,7 @@ import { openResults } from './results.ts';
 /**
  * `npm run soak:hosts [count] [pods]`: kills the runners of 40 runs on hosts with `kill -9`, half of them after the SSH
  * connection was cut, and checks that the hosts are as before within 10 s. Run it again to continue. With `pods`, etcd
- * runs in static pods.
+ * runs in the static pods of a real Kubernetes, whose kubelet gets another 30 s.
  */
 const count = Number(process.argv[2] ?? 40);
 const inPods = process.argv[3] === 'pods';
@@ -20,13 +22,13 @@ interface HostKill {
   readonly drill: string;
   readonly isCut: boolean;
   readonly revertedMs: number;
-  /** What was not as before after 10 s. */
+  /** What was not as before in time. */
   readonly left: string;
 }
 
 const { results: kills, add, stopped } = openResults<HostKill>(inPods ? 'soak-pods' : 'soak-hosts');
 
-async function killOnce(hosts: StagingHosts, file: string, number: number): Promise<HostKill> {
+async function killOnce(hosts: Hosts, file: string, number: number): Promise<HostKill> {
   const name = drills[number % drills.length] ?? '';
   const isCut = number % 2 === 1;
   const before = await stateOf(hosts);
@@ -38,13 +40,13 @@ async function killOnce(hosts: StagingHosts, file: string, number: number): Prom
     Promise.all(hosts.names.map((host) => docker(['exec', host, 'iptables', action, ...ssh])));
   if (isCut) await filter('-I');
   run.signal('SIGKILL');
-  const { revertedMs, left } = await awaitState(hosts, before);
+  const { revertedMs, left } = await awaitState(hosts, before, inPods ? 40_000 : 10_000);
   if (isCut) await filter('-D');
   return { drill: name, isCut, revertedMs, left };
 }
 
 using folder = temporaryFolder();
-await using hosts = await startStagingHosts('soak', inPods ? 'static pod' : 'unit');
+await using hosts = await (inPods ? startKubeadmCluster : startStagingHosts)('soak');
 const file = `${folder.path}/hosts.yaml`;
 await until('the cluster to be found', 60_000, async () => {
   const words = ['attach', '--hosts', hosts.names.join(','), '--save', file];

@@ -1,15 +1,13 @@
-import { createInterface } from 'node:readline';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { EtcdImage } from '../../docker/engine.ts';
 import { openAdmin } from '../../etcd/admin.ts';
 import { openClient } from '../../etcd/client.ts';
-import { quoted } from '../../lib/advice.ts';
 import { beginDisposable } from '../../lib/begin.ts';
 import { DrillError, exitCode } from '../../lib/errors.ts';
 import { eventually } from '../../lib/wait.ts';
 import { readHealth } from '../health.ts';
 import { keepLease, registerUndo, warnLost } from '../leases/lease.ts';
-import { type Output, openMemberLog } from '../member-log.ts';
+import { openMemberLog } from '../member-log.ts';
 import type { Member, MemberState } from '../member.ts';
 import { noAbilities } from './abilities.ts';
 import { inUsualFormat } from '../parse-log.ts';
@@ -19,10 +17,11 @@ import { guardStop } from './guard-faults.ts';
 import { pidOf } from './describe-host.ts';
 import { etcdOf, findHostEtcds } from './host-etcd.ts';
 import { endHostLease, requireNoLease, startHostLease, standbyUndo } from './host-lease.ts';
+import { logOfHost } from './host-log.ts';
 import { type HostService, serviceOf, stoppedWith } from './host-service.ts';
 import { findHostDisk } from './own-disk.ts';
 import { peerAddressOf, peerUrlOf } from './peer-address.ts';
-import { openHostShell, runOnHost } from './ssh.ts';
+import { openHostShell } from './ssh.ts';
 import type { SurveyedMember } from './survey.ts';
 import { crashAfterStart, exitOfUnit, isAboutExit } from './unit-exit.ts';
 import { withoutRequests } from './without-requests.ts';
@@ -64,7 +63,7 @@ export async function attachHost(
   const memberLog = await beginDisposable(undo, `close the log of ${name}`, () =>
     openMemberLog(name, logFolder, nowMs, write, withoutRequests),
   );
-  const { unit, processName } = etcd;
+  const { processName } = etcd;
   const service = serviceOf(etcd);
   const startAgain = async (): Promise<void> => {
     if (service === undefined) return;
@@ -80,7 +79,8 @@ export async function attachHost(
   };
   const linesSince = (sinceMs: number): string[] =>
     exitLines.filter(({ t }) => t > sinceMs).map(({ line }) => line);
-  if (unit !== undefined) await memberLog.follow(journalOf(host, unit, onLine));
+  const output = logOfHost(host, etcd, onLine);
+  if (output) await memberLog.follow(output);
   const client = openClient(target);
   const peerUrl = peerUrlOf(info);
   const address = await peerAddressOf(session, peerUrl);
@@ -213,7 +213,7 @@ export async function attachHost(
     // Another etcd may run beside it.
     isUp: async () => (await readPid()) !== 0,
     health: () => readHealth(client),
-    ...(unit === undefined && { hasNoLog: true }),
+    ...(output === undefined && { hasNoLog: true }),
     logExcerpt: () => memberLog.excerpt(),
     start,
     stop,
@@ -231,17 +231,3 @@ export async function attachHost(
   };
   return member;
 }
-
-/** Ends with its input, so that nothing is left on the host if drill dies. */
-const journalOf =
-  (host: string, unit: string, onLine: (line: string) => void): Output =>
-  async (stdout, stderr) => {
-    const follow = `journalctl -f -n 0 -o cat -u ${quoted(unit)} & cat >/dev/null; kill $!`;
-    const child = runOnHost(host, `sh -c ${quoted(follow)}`);
-    if (!child.stdout || !child.stderr) throw new Error('ssh has no pipes');
-    createInterface({ input: child.stdout }).on('line', onLine);
-    child.stdout.pipe(stdout, { end: false });
-    child.stderr.pipe(stderr, { end: false });
-    child.stdout.once('close', () => child.stdin?.end());
-    return child.stdout;
-  };

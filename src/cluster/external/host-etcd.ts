@@ -12,7 +12,14 @@ import { describeHost } from './describe-host.ts';
 import { type EtcdInvocation, settingOf, urlsIn } from '../../etcd/settings.ts';
 import { BrokenSettings, parseFile, printFile } from './etcd-settings.ts';
 import { dataFilesIn, isFull, printDataFiles, whyCannotStart } from './data-files.ts';
-import { isK3s, type Manifest, manifestsOf, mountsOfPod, mountsOfUnit } from './host-service.ts';
+import {
+  containerOf,
+  isK3s,
+  type Manifest,
+  manifestsOf,
+  mountsOfPod,
+  mountsOfUnit,
+} from './host-service.ts';
 import { deletedFiles, orphaned, otherFolder, whyDataIsLost } from './limits.ts';
 import { sectionsIn, type TaggedLines, taggedLines } from './tagged-lines.ts';
 import { readUnitChanges } from './unit-changes.ts';
@@ -82,12 +89,14 @@ async function readEtcd(process: TaggedLines, place: Host): Promise<Process> {
   const invocation = { ...started, ...(path && (await readSettings(place, pid, path))) };
   const print = printDataFiles(`/proc/${pid}`, invocation);
   const pods = manifestsOf(place.manifests, started.command);
+  const container = pods.map(({ text }) => containerOf(text, started.command)).find(Boolean);
   const etcd = {
     processName,
     pid,
     cwd: process('cwd')[0] || '/',
     folder,
     manifests: pods.map(({ name }) => name),
+    ...(container && { container }),
     invocation,
     ...(startedAt && { startedAtMs: 1000 * Number(startedAt) }),
     ...(unit !== undefined && { unit, boundUnits: process('bound') }),

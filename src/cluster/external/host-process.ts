@@ -1,5 +1,6 @@
 import type { EtcdInvocation } from '../../etcd/settings.ts';
 import type { DataFiles } from './data-files.ts';
+import type { PodContainer } from './pod-log.ts';
 import type { UnitChanges } from './unit-changes.ts';
 
 /** An etcd process on a host, and what the host offers. */
@@ -20,6 +21,8 @@ export interface HostEtcd {
   readonly boundUnits?: readonly string[];
   /** The manifests of its static pod; usually one or none. */
   readonly manifests: readonly string[];
+  /** Its container in that pod. */
+  readonly container?: PodContainer;
   readonly invocation: EtcdInvocation;
   /** Its program, if another one has been installed there since its start. */
   readonly replaced?: string;

@@ -4,6 +4,7 @@ import { parseDocument } from 'yaml';
 import { quoted } from '../../lib/advice.ts';
 import { settingOf } from '../../etcd/settings.ts';
 import type { HostEtcd } from './host-process.ts';
+import type { PodContainer } from './pod-log.ts';
 
 /** What runs an etcd on a host. */
 export interface HostService {
@@ -95,6 +96,7 @@ interface Pod {
   readonly metadata?: { readonly name?: string; readonly namespace?: string };
   readonly spec?: {
     readonly containers?: readonly {
+      readonly name?: string;
       readonly command?: unknown[];
       readonly args?: unknown[];
       readonly volumeMounts?: readonly {
@@ -118,6 +120,17 @@ const containersWith = (pod: Pod | null, [, ...words]: readonly string[]) =>
   (pod?.spec?.containers ?? []).filter(({ command = ['etcd'], args = [] }) =>
     isDeepStrictEqual([...command, ...args].slice(1).map(String), words),
   );
+
+/** The container of a static pod that starts this command. */
+export function containerOf(
+  manifest: string,
+  command: readonly string[],
+): PodContainer | undefined {
+  const parsed = parseDocument(manifest).toJS() as Pod | null;
+  const { name: pod, namespace = 'default' } = parsed?.metadata ?? {};
+  const container = containersWith(parsed, command)[0]?.name;
+  return pod && container ? { namespace, pod, container } : undefined;
+}
 
 export interface Manifest {
   readonly name: string;

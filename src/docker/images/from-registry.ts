@@ -63,10 +63,7 @@ export async function pullIfMissing(context: ImageContext, reference: string): P
 }
 
 /** Gives up if the registry is silent for 10 s. The step is printed only once the image is found. */
-async function pullImage(
-  { engine, announce }: ImageContext,
-  reference: string,
-): Promise<void> {
+async function pullImage({ engine, announce }: ImageContext, reference: string): Promise<void> {
   const silence = new AbortController();
   const limitMs = 10_000;
   let noLogin: unknown;
