@@ -10,7 +10,7 @@ import { type Comparison, compareKeyspace } from '../compare/compare-keyspace.ts
 import { fingerprint, FingerprintSet } from '../snapshot/fingerprints.ts';
 import type { SnapshotSummary } from '../snapshot/open-snapshot.ts';
 import { storedKeys } from '../snapshot/stored-keys.ts';
-import { membersOf, verifyBackup } from '../take/verify-backup.ts';
+import { membersOf, type VerifiedBackup, verifyBackup } from '../take/verify-backup.ts';
 import { isChosenStart } from './choose-bump.ts';
 import { notComparable } from './not-comparable.ts';
 import { requireOneNewCluster } from './one-new-cluster.ts';
@@ -64,9 +64,18 @@ export async function verifyRestore(
   endpoints: readonly [EtcdClient, ...EtcdClient[]],
   { bump = 0, ...options }: { readonly bump?: number; readonly skipHashCheck?: boolean } = {},
 ): Promise<VerifiedRestore> {
-  const backup = await verifyBackup(path, options);
+  return compareRestored(await verifyBackup(path, options), endpoints, bump);
+}
+
+/** The same for a backup that was verified before. */
+export async function compareRestored(
+  backup: VerifiedBackup,
+  endpoints: readonly [EtcdClient, ...EtcdClient[]],
+  bump: number,
+): Promise<VerifiedRestore> {
   const { voters: clients, ...cluster } = await requireOneNewCluster(endpoints, backup);
   const { summary } = backup;
+  const { path } = summary;
   const [client] = clients;
   const expected = restoredRevision(summary, bump);
   const { revision, served, lost, changed, extra, differences } =

@@ -21,6 +21,7 @@ export function refuseNewer(
     downgradeTo,
   }: Pick<SnapshotSummary, 'path' | 'version' | 'clusterVersion' | 'downgradeTo'>,
   etcd: string,
+  howToGet = (wanted: string): string => `Choose ${wanted} with \`--etcd\`.`,
 ): void {
   // The storage version follows that of the cluster after some seconds.
   const versions = downgradeTo === undefined ? [version, clusterVersion] : [version];
@@ -29,11 +30,11 @@ export function refuseNewer(
   const target = downgradeTo === undefined ? reads : minorOf(downgradeTo);
   if (reads === 5 && target !== 5)
     throw new DrillError(
-      `${path} was taken while a downgrade to 3.${target} was enabled, and etcd ${etcd} does not start from it. Choose etcd 3.${target}${target < 5 ? ' or 3.6' : ''} with \`--etcd\`. ${cancelDowngrade}`,
+      `${path} was taken while a downgrade to 3.${target} was enabled, and etcd ${etcd} does not start from it. ${howToGet(`etcd 3.${target}${target < 5 ? ' or 3.6' : ''}`)} ${cancelDowngrade}`,
     );
   // 3.6 wrote the first storage version, which 3.5 does not know.
   if (reads < looksSince || reads >= written) return;
   throw new DrillError(
-    `${path} was written by etcd 3.${written}, and etcd ${etcd} does not start from it. Choose etcd 3.${written} or newer with \`--etcd\`.`,
+    `${path} was written by etcd 3.${written}, and etcd ${etcd} does not start from it. ${howToGet(`etcd 3.${written} or newer`)}`,
   );
 }

@@ -1,6 +1,7 @@
 import { resolve } from 'node:path';
 import { type VerifiedRestore, verifyRestore } from '../../backup/restore/verify-restore.ts';
 import type { MemberInfo } from '../../etcd/admin-answers.ts';
+import { awaitServing } from '../../etcd/await-serving.ts';
 import { openClient } from '../../etcd/client.ts';
 import { exitCode } from '../../lib/errors.ts';
 import { ifStale, looksStale, restoreAgain } from '../../etcd/stale-entries.ts';
@@ -24,6 +25,7 @@ export default command({
     },
     'skip-hash-check': skipHashCheck,
     'new-addresses': flag.switch('Allow one member where the backup lists several'),
+    wait: { kind: 'duration', help: 'First wait this long for every member to start' },
     ...accessFlags,
   },
   exitCodes: {
@@ -35,6 +37,12 @@ export default command({
   run: async (flags) => {
     const bump = flags['bump-revision'];
     const targets = await readTargets(flags, process.env);
+    const { wait: withinMs } = flags;
+    // The comparison says what is wrong with a member that is late.
+    if (withinMs !== undefined)
+      await Promise.allSettled(
+        targets.map((target) => awaitServing(target.member, async () => target, { withinMs })),
+      );
     const [first, ...others] = targets.map((target) => openClient(target));
     if (first === undefined) throw new Error('a list of endpoints was empty');
     try {

@@ -1,0 +1,167 @@
+import { join, resolve } from 'node:path';
+import { formatDuration } from '../lib/duration.ts';
+import { messageOf } from '../lib/errors.ts';
+import { visible } from '../lib/format.ts';
+import { fromHere } from '../lib/from-here.ts';
+import { privateFolder } from '../lib/private-folder.ts';
+import { drillVersion } from '../lib/version.ts';
+import { asJson, journalSchema } from '../record/journal/events.ts';
+import { emptyHistory } from '../record/journal/read.ts';
+import { eventsOf, recordedRun } from '../record/journal/recorded-run.ts';
+import { performSteps } from '../repair/perform.ts';
+import type { Step, StepResult } from '../repair/step.ts';
+import { createReporters, defaultReporters, reportFiles } from '../report/formats/create.ts';
+import type { Screen } from '../report/formats/reporter.ts';
+import { outcomeOf, type TimelineEnd } from '../run/outcome.ts';
+import { openRecorder } from '../run/recorder.ts';
+import { interruptSignal } from './interrupt.ts';
+import { runName } from './run-name.ts';
+import { say, screen, warnings } from './screen.ts';
+import { writableFolder } from './writable-folder.ts';
+
+/** A list of steps, and what its report says about it. */
+export interface Repair {
+  /** Of the command: `restore`. */
+  readonly name: string;
+  /** One sentence. */
+  readonly summary: string;
+  /** The command line that goes on after an interruption. */
+  readonly command: string;
+  readonly etcdVersion: string;
+  readonly parameters: Readonly<Record<string, string | number>>;
+  readonly notices: readonly string[];
+  /** What the plan needed. */
+  readonly prepared: readonly Prepared[];
+  readonly steps: readonly Step[];
+  /** What to do if it ends early. */
+  readonly ifUnfinished: string;
+}
+
+/** A step that changes nothing, and that was done before there was a report. */
+export interface Prepared extends Pick<Step, 'id' | 'title'> {
+  readonly tookMs: number;
+}
+
+/** Performs such steps, with a line for each on `lines`. */
+export function preparing(lines: Screen) {
+  const done: Prepared[] = [];
+  async function prepare<T>(
+    step: Pick<Step, 'id' | 'title'>,
+    work: () => Promise<T>,
+    detailOf: (found: T) => string,
+  ): Promise<T> {
+    const startMs = performance.now();
+    printStart(lines, step);
+    const found = await work().catch((error: unknown) => {
+      printLine(lines, `✗ ${step.title}`);
+      throw error;
+    });
+    const tookMs = performance.now() - startMs;
+    printEnd(lines, step, { detail: detailOf(found) }, tookMs);
+    done.push({ ...step, tookMs });
+    return found;
+  }
+  return { done, prepare };
+}
+
+export interface Performed {
+  readonly exitCode: number;
+  /** Every step was performed. */
+  readonly isComplete: boolean;
+  readonly tookMs: number;
+  readonly outageMs: number;
+}
+
+/** Performs the steps with a line for each, and writes the reports to a new folder in `output`. One step must give a verdict. */
+export async function performRepair(repair: Repair, output: string): Promise<Performed> {
+  const run = runName(repair.name);
+  const folder = privateFolder(join(writableFolder(resolve(output)), run));
+  const files = defaultReporters(process.env).filter((name) => name !== 'terminal');
+  const reporter = createReporters(files, { screen, environment: process.env });
+  // A full disk on this machine is no reason to leave the cluster down.
+  const onFailure = (error: unknown): void =>
+    void warnings.write(`drill: the report is incomplete: ${messageOf(error)}\n`);
+  const opened = openRecorder(folder, (event) => reporter.onEvent?.(event), onFailure);
+  const { write, events } = opened;
+  write(startEvent(repair, run));
+  let preparedMs = 0;
+  for (const { id, title: step, tookMs } of repair.prepared) {
+    write({ type: 'step.started', t: preparedMs, id, step });
+    preparedMs += tookMs;
+    write({ type: 'step.ended', t: preparedMs, id, step, outcome: 'done' });
+  }
+  const nowMs = (): number => preparedMs + opened.nowMs();
+  const recorder = { ...opened, nowMs };
+  const signal = interruptSignal({ doing: 'stopping', left: repair.ifUnfinished });
+  let [left, outageMs] = [repair.steps.length, 0];
+  const onStart = (step: Step): void => printStart(screen, step);
+  const onEnd = (step: Step, result: StepResult, tookMs: number): void => {
+    if (result.verdict?.status !== 'violated') left -= 1;
+    if (step.isOutage) outageMs += tookMs;
+    printEnd(screen, step, result, tookMs);
+  };
+  const end = await performSteps(repair.steps, { recorder, signal, onStart, onEnd }).then(
+    (): TimelineEnd => ({ kind: 'done' }),
+    (error: unknown): TimelineEnd =>
+      signal.aborted ? { kind: 'interrupted' } : { kind: 'failed', error },
+  );
+  const verdicts = eventsOf(recorder, 'verdict').map(({ verdict }) => verdict);
+  const outcome = outcomeOf(end, verdicts, []);
+  const tookMs = nowMs();
+  write({ type: 'run.ended', t: tookMs, ...outcome });
+  await recorder.history.close().catch(onFailure);
+  await recorder.close();
+  await reporter.onEnd?.(recordedRun(events, emptyHistory), folder);
+  if (end.kind !== 'done') printLine(screen, `✗ ${repair.steps.at(-left)?.title}`);
+  for (const reason of outcome.reasons) warnings.write(`drill: ${reason}\n`);
+  if (left > 0) warnings.write(`${repair.ifUnfinished}\n`);
+  say(`Report: ${fromHere(join(folder, reportFiles.html))}`);
+  return { exitCode: outcome.exitCode, isComplete: left === 0, tookMs, outageMs };
+}
+
+const startEvent = (repair: Repair, run: string) => ({
+  type: 'run.started' as const,
+  t: 0,
+  schema: journalSchema as typeof journalSchema,
+  run,
+  drill: repair.name,
+  summary: repair.summary,
+  startedAt: new Date().toISOString(),
+  pid: process.pid,
+  command: repair.command,
+  seed: 0,
+  parameters: asJson(repair.parameters),
+  spec: {},
+  versions: {
+    drill: drillVersion,
+    etcd: repair.etcdVersion,
+    etcdSource: 'running cluster',
+    engine: 'not used',
+    kernel: 'not used',
+  },
+  assertions: [],
+  notices: [...repair.notices],
+});
+
+/** On a terminal, the line of its end replaces this one. */
+function printStart(lines: Screen, { title }: Pick<Step, 'title'>): void {
+  if (lines.isTTY) lines.write(`  … ${visible(title)}`.slice(0, lines.columns));
+}
+
+const marks = { held: '✓', violated: '✗', inconclusive: '?', 'not-exercised': '-' } as const;
+
+function printEnd(
+  lines: Screen,
+  { title }: Pick<Step, 'title'>,
+  result: StepResult,
+  tookMs: number,
+): void {
+  const { verdict, detail = verdict?.summary } = result;
+  const mark = marks[verdict?.status ?? 'held'];
+  printLine(lines, `${mark} ${title}${detail ? `: ${detail}` : ''} (${formatDuration(tookMs)})`);
+  for (const line of result.warnings?.flatMap((each) => `WARNING: ${each}`.split('\n')) ?? [])
+    printLine(lines, `  ${line}`);
+}
+
+const printLine = (lines: Screen, line: string): void =>
+  void lines.write(`${lines.isTTY ? '\r\u001B[K' : ''}  ${visible(line)}\n`);

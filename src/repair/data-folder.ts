@@ -1,0 +1,72 @@
+import type { MemberDescription } from '../cluster/external/describe/description.ts';
+import { quoted } from '../lib/advice.ts';
+import { refuse } from './shell.ts';
+
+// Lines for the `files` shell of a host. The data folder may be a disk of its own, so only its content moves: to
+// `member.SUFFIX`, and a separate log to `LOG.SUFFIX`.
+
+type Folders = Pick<MemberDescription, 'dataFolder' | 'logFolder' | 'owner'>;
+
+export const hasSeparateLog = ({ dataFolder, logFolder }: Folders): boolean =>
+  logFolder !== `${dataFolder}/member/wal`;
+
+/** Fails if the data cannot be moved aside. Changes nothing. */
+export const checkFolders = ({ dataFolder }: Folders): string[] => [
+  `command -v flock >/dev/null || ${refuse('flock is not installed. Install util-linux.')}`,
+  `member=$(readlink -f ${quoted(dataFolder)} || echo ${quoted(dataFolder)})/member`,
+  // It would move along, and come back with the old data after a reboot.
+  `! grep -qE " $(echo "$member" | ${asMountPattern})[ /]" /proc/self/mounts &&`,
+  '  [ ! -L "$member" ] && [ ! -L "$member/wal" ] && [ ! -L "$member/snap" ] ||',
+  `  ${refuse(`A disk is mounted or linked at or in ${dataFolder}/member. Mount it elsewhere, and name it with --wal-dir or --data-dir of etcd.`)}`,
+];
+
+/** Creates the folders of a member that has lost its disk. */
+export function createFolders(member: Folders): string[] {
+  const { dataFolder, logFolder, owner } = member;
+  const [user = '0', group = '0'] = owner.split(':');
+  const create = (folder: string): string =>
+    `install -d -m 700 -o ${quoted(user)} -g ${quoted(group)} ${quoted(folder)}`;
+  return [
+    `[ -e ${quoted(`${dataFolder}/member`)} ] || ${create(dataFolder)}`,
+    ...(hasSeparateLog(member)
+      ? [`ls ${quoted(logFolder)}/*.wal >/dev/null 2>&1 || ${create(logFolder)}`]
+      : []),
+  ];
+}
+
+/** Goes to the data folder, which must exist, and waits for commands that a killed drill has left running there. */
+export const enterFolder = (member: Folders): string[] => [
+  `cd ${quoted(member.dataFolder)}`,
+  'exec 9<. && flock 9',
+  ...(hasSeparateLog(member)
+    ? [
+        `log=$(readlink -f ${quoted(member.logFolder)})`,
+        // Beside it if that is the same disk, because a member that joins deletes the folder of its log.
+        `if grep -qE " $(echo "$log" | ${asMountPattern}) " /proc/self/mounts; then logs=$log/; else logs=$log.; fi`,
+      ]
+    : []),
+];
+
+/** After `enterFolder`: renames the data with one suffix to another. Without a suffix, it is what etcd uses. */
+export function moveData(
+  member: Folders,
+  { from, to }: { readonly from?: string; readonly to?: string },
+): string[] {
+  const [source, target] = [from, to].map((suffix) => (suffix ? `member.${suffix}` : 'member'));
+  const [oldLog, newLog] = [from, to].map((suffix) => (suffix ? `"\${logs}${suffix}"` : '"$log"'));
+  return [
+    `[ ! -e ${source} ] || mv -T ${source} ${target}`,
+    ...(hasSeparateLog(member)
+      ? [
+          `mkdir -p -m 700 ${newLog}`,
+          `for file in ${oldLog}/*; do [ ! -f "$file" ] || mv "$file" ${newLog}; done`,
+          `sync "$log" ${newLog}`,
+          ...(from ? [`[ ! -d ${oldLog} ] || rmdir ${oldLog}`] : []),
+        ]
+      : []),
+    'sync .',
+  ];
+}
+
+/** /proc/self/mounts writes a space as `\040`. */
+const asMountPattern = String.raw`sed 's/[^[:alnum:]/ _-]/./g; s/ /.040/g'`;

@@ -1,0 +1,48 @@
+import type { Container, MemberDescription } from '../../cluster/external/describe/description.ts';
+import { labels } from '../../docker/engine.ts';
+import { quoted } from '../../lib/advice.ts';
+import { programShell, refuse } from '../shell.ts';
+import { command } from '../step.ts';
+import { graceSeconds, type Host, toolWithinMs } from './host.ts';
+
+/** A member in a container of Docker or Compose. `shellImage` has `sh`, which the member's own image may lack. */
+export function containerHost(
+  member: MemberDescription,
+  { container: name, image }: Container,
+  shellImage: string,
+): Host {
+  const here = programShell(name, ['sh']);
+  const container = quoted(name);
+  const beside = (program: string, of: string): [string, ...string[]] => [
+    'docker',
+    'run',
+    '--rm',
+    '--network=none',
+    '--user=0:0',
+    // SELinux would keep it from the volumes of another container.
+    '--security-opt=label=disable',
+    `--label=${labels.kind}=repair`,
+    `--volumes-from=${name}`,
+    ...(program === 'sh' ? ['--interactive'] : []),
+    `--entrypoint=${program}`,
+    of,
+  ];
+  return {
+    member,
+    files: programShell(name, beside('sh', shellImage)),
+    checks: [
+      command(here, [
+        `removed=$(docker inspect --format '{{.HostConfig.AutoRemove}}' ${container})`,
+        `[ "$removed" = false ] ||`,
+        `  ${refuse('It was started with --rm, so Docker removes it when it stops. Create it again without that flag.')}`,
+      ]),
+    ],
+    // After `docker stop`, no restart policy applies.
+    stop: command(here, [`docker stop -t ${graceSeconds} ${container} >/dev/null`]),
+    start: command(here, [`docker start ${container} >/dev/null`]),
+    tool: ([program, ...rest]) =>
+      command(here, [[...beside(program, image), ...rest].map(quoted).join(' ')], {
+        withinMs: toolWithinMs,
+      }),
+  };
+}

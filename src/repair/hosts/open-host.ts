@@ -1,0 +1,57 @@
+import { describeMember } from '../../cluster/external/describe/describe-member.ts';
+import type { Container, MemberDescription } from '../../cluster/external/describe/description.ts';
+import type { Place } from '../../cluster/external/identify-members.ts';
+import { sidecarImage } from '../../cluster/external/sidecar-engine.ts';
+import { openHostShell } from '../../cluster/external/ssh.ts';
+import { connectEngine } from '../../docker/connect-engine.ts';
+import type { Announce } from '../../docker/engine.ts';
+import { DrillError } from '../../lib/errors.ts';
+import { type Shell, sshShell } from '../shell.ts';
+import { containerHost } from './container.ts';
+import type { Host } from './host.ts';
+import { kubeadmHost } from './kubeadm.ts';
+import { systemdHost } from './systemd.ts';
+
+/** drill cannot log in on a host, so its member may still run. */
+export class Unreachable extends DrillError {}
+
+/** Finds out how the member at a place of a cluster file runs. Connections are added to `opened`. Changes nothing. */
+export async function openHost(
+  place: Place,
+  opened: AsyncDisposableStack,
+  announce: Announce,
+): Promise<Host> {
+  if (place.host === undefined) {
+    const member = await describeMember(place);
+    if (member.runner.kind !== 'container')
+      throw new Error('A member without a host is no container');
+    return inContainer(member, member.runner, announce);
+  }
+  const session = opened.use(
+    await openHostShell(place.host).catch((error: unknown) => {
+      throw error instanceof DrillError ? new Unreachable(error.message) : error;
+    }),
+  );
+  return onHost(await describeMember(place, session), sshShell(place.host, session));
+}
+
+export function onHost(member: MemberDescription, shell: Shell): Host {
+  const { runner } = member;
+  if (runner.kind === 'container') throw new Error('A container is not reached by a shell');
+  return runner.kind === 'unit'
+    ? systemdHost(member, runner, shell)
+    : kubeadmHost(member, runner, shell);
+}
+
+async function inContainer(
+  member: MemberDescription,
+  runner: Container,
+  announce: Announce,
+): Promise<Host> {
+  if (!runner.hasVolume)
+    throw new DrillError(
+      `${runner.container} keeps ${member.dataFolder} in no volume, so drill cannot reach those files while it is stopped. Give it a volume there.`,
+    );
+  const engine = await connectEngine({ env: process.env });
+  return containerHost(member, runner, await sidecarImage(engine, announce));
+}

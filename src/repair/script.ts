@@ -1,0 +1,27 @@
+import { visible } from '../lib/format.ts';
+import { quoted } from '../lib/advice.ts';
+import type { Step } from './step.ts';
+
+/** The steps as a script for this machine, one host after another. `comments` come first. */
+export function scriptOf(comments: readonly string[], steps: readonly Step[]): string[] {
+  const body = steps.flatMap(stepLines);
+  const usesSudo = body.some((line) => line.startsWith('ssh '));
+  return [
+    '#!/bin/sh',
+    ...comments.map(comment),
+    'set -e',
+    ...(usesSudo ? ['SUDO=${SUDO-sudo} # leave it empty if you log in as root'] : []),
+    ...body,
+  ];
+}
+
+const stepLines = ({ title, notes = [], commands = [], client }: Step, index: number): string[] => [
+  '',
+  `echo ${quoted(`${index + 1}. ${visible(title)}`)}`,
+  ...notes.map(comment),
+  ...commands.flat().map(({ shell, ...request }) => shell.print(request)),
+  ...(client?.script ?? []),
+];
+
+/** A line break in a name must not end the comment. */
+const comment = (text: string): string => `# ${visible(text)}`.trimEnd();

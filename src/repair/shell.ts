@@ -1,0 +1,113 @@
+import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { createReadStream } from 'node:fs';
+import { Readable } from 'node:stream';
+import { text } from 'node:stream/consumers';
+import { pipeline } from 'node:stream/promises';
+import pTimeout from 'p-timeout';
+import { runOnHost } from '../cluster/external/ssh.ts';
+import type { CommandResult, Session } from '../cluster/session.ts';
+import { quoted } from '../lib/advice.ts';
+import { formatDuration } from '../lib/duration.ts';
+import { DrillError, explained, messageOf } from '../lib/errors.ts';
+import { patientTimers } from '../lib/wait.ts';
+
+/** A way to run scripts somewhere: by SSH, in a container, or on this machine. */
+export interface Shell {
+  /** Returns the output. Throws a `DrillError` with what the script said. */
+  run(request: Request & { readonly withinMs: number }): Promise<string>;
+  /** The same as a command of this machine. */
+  print(request: Request): string;
+}
+
+interface Request {
+  readonly script: string;
+  /** A file of this machine, as its standard input. */
+  readonly input?: string;
+}
+
+/** Root on a host. Without a session, its scripts can only be printed. */
+export function sshShell(host: string, session?: Session): Shell {
+  return {
+    async run({ script, input, withinMs }) {
+      if (session === undefined) throw new Error(`There is no connection to ${host}`);
+      if (input === undefined)
+        return outputOf(host, await session.run(`set -e\n${script}`, withinMs));
+      const child = runOnHost(host, `sh -ec ${quoted(script)}`);
+      return outputOf(host, await endOf(child, createReadStream(input), host, withinMs));
+    },
+    print: ({ script, input }) =>
+      input === undefined
+        ? withHereDocument(`ssh ${quoted(host)} $SUDO sh -e`, script)
+        : // The script passes through two shells.
+          `ssh ${quoted(host)} $SUDO sh -ec ${quoted(quoted(script))} <${quoted(input)}`,
+  };
+}
+
+/** The shell that a command of this machine starts, such as `['sh']` or `['kubectl', 'exec', '-i', pod, '--', 'sh']`. */
+export function programShell(name: string, words: readonly [string, ...string[]]): Shell {
+  const [program, ...rest] = words;
+  const start = words.map(quoted).join(' ');
+  return {
+    async run({ script, input, withinMs }) {
+      // A script may contain secrets, which must not reach the list of processes.
+      const [flags, source] =
+        input === undefined
+          ? [['-e'], Readable.from([`{\n${script}\n} </dev/null\n`])]
+          : [['-ec', script], createReadStream(input)];
+      // In a session of its own, so that Ctrl-C does not end it between two renames.
+      const child = spawn(program, [...rest, ...flags], { detached: true });
+      return outputOf(name, await endOf(child, source, name, withinMs));
+    },
+    print({ script, input }) {
+      if (input !== undefined) return `${start} -ec ${quoted(script)} <${quoted(input)}`;
+      return start === 'sh' ? script : withHereDocument(`${start} -e`, script);
+    },
+  };
+}
+
+/** Shell code that ends a script with a message. */
+export const refuse = (message: string): string => `{ echo ${quoted(message)} >&2; exit 1; }`;
+
+function withHereDocument(start: string, script: string): string {
+  let end = 'END';
+  while (script.split('\n').includes(end)) end += '_';
+  return `${start} <<'${end}'\n${script}\n${end}`;
+}
+
+async function endOf(
+  child: ChildProcess,
+  source: Readable,
+  name: string,
+  withinMs: number,
+): Promise<CommandResult> {
+  const { stdin, stdout, stderr } = child;
+  if (!stdin || !stdout || !stderr) throw new Error('The child has no pipes');
+  // If the script ends early, its own message says more than the broken pipe.
+  const sent = pipeline(source, stdin).then(() => undefined, messageOf);
+  const ended = explained(
+    () => Promise.all([text(stdout), text(stderr), once(child, 'close')]),
+    (reason) => `Cannot start \`${child.spawnfile}\`: ${reason}. Install it, or add it to PATH.`,
+  );
+  try {
+    const [output, errors] = await pTimeout(ended, {
+      milliseconds: withinMs,
+      message: new DrillError(`${name}: a command took more than ${formatDuration(withinMs)}.`),
+      customTimers: patientTimers,
+    });
+    const unsent = await sent;
+    const code = child.exitCode ?? 1;
+    if (code === 0 && unsent !== undefined) throw new DrillError(`${name}: ${unsent}.`);
+    return { code, stdout: output, stderr: errors };
+  } finally {
+    child.kill();
+  }
+}
+
+function outputOf(name: string, { code, stdout, stderr }: CommandResult): string {
+  if (code === 0) return stdout;
+  const lines = (stderr.trim() || stdout.trim()).split('\n');
+  // etcd's tools print their log before the error, and sometimes a stack after it.
+  const said = lines.find((line) => /^(?:Error|panic): /.test(line)) ?? lines.slice(-3).join(' ');
+  throw new DrillError(`${name}: ${said || `a command ended with exit code ${code}.`}`);
+}
