@@ -4,8 +4,15 @@ import { type EtcdTarget, openClient } from '../../etcd/client.ts';
 import type { Machine } from '../../diagnosis/machine.ts';
 import { readMetrics, sumOf } from '../../etcd/read-metrics.ts';
 import { supports } from '../../etcd/releases/features.ts';
-import { dataFolderOf, type EtcdInvocation, logFolderOf, settingOf } from '../../etcd/settings.ts';
+import {
+  dataFolderOf,
+  type EtcdInvocation,
+  logFolderOf,
+  settingOf,
+  urlsIn,
+} from '../../etcd/settings.ts';
 import { quoted } from '../../lib/advice.ts';
+import { listed } from '../../lib/listed.ts';
 import { openFiles } from './etcd-settings.ts';
 import { taggedLines } from './tagged-lines.ts';
 
@@ -22,22 +29,21 @@ export interface DataFiles {
   readonly spare: 'open' | 'deleted' | 'none';
   /** What it may use on the disk of its log. */
   readonly freeBytes: number | undefined;
-  /** The certificates, keys and authorities that its settings name, and that are not there. */
+  /** The certificates, keys and authorities that it loads at its start, and that are gone or empty. */
   readonly missing: readonly string[];
+  /** Those that only another user may read, and its database if it is such a file. */
+  readonly denied: readonly string[];
+  /** drill cannot see one of them. */
+  readonly hidesKeys: boolean;
   /** It does not run as root, and its database belongs to another user. */
   readonly hasOtherOwner: boolean;
 }
 
-const tlsSettings = ['', 'peer-'].flatMap((side) =>
-  ['cert', 'key', 'trusted-ca'].map((kind) => `${side}${kind}-file`),
-);
-
 /** Prints for `dataFilesIn` what the etcd with this folder in /proc has open, and where its settings lead. */
 export function printDataFiles(proc: string, invocation: EtcdInvocation): string {
   const seen = (path: string) => `${proc}/${path.startsWith('/') ? 'root' : 'cwd/'}${quoted(path)}`;
-  const printMissing = tlsSettings
-    .flatMap((name) => settingOf(invocation, name) || [])
-    .map((path) => `[ -e ${seen(path)} -o -L ${seen(path)} ] || echo missing ${quoted(path)}`);
+  const database = `${dataFolderOf(invocation)}/member/snap/db`;
+  const printKeys = keyFilesOf(invocation).map((path) => `print_key ${seen(path)} ${quoted(path)}`);
   return `(
 snap=${seen(dataFolderOf(invocation))}/member/snap log=${seen(logFolderOf(invocation))}
 is_open() { for fd in ${proc}/fd/*; do [ ! $fd -ef "$1" ] || return 0; done; return 1; }
@@ -56,9 +62,43 @@ done
 user=$(stat -Lc %u ${proc})
 echo "disk $(stat -fc '%a %f %S %b' "$log/.") $user"
 owner=$(stat -Lc %u "$snap/db") && [ "$user" != 0 -a "$user" != "$owner" ] && echo "owner $owner"
-${printMissing.join('\n')}
+# A shared folder may show any owner, so the user itself has the last word. With an ACL, the mode has rights for the group.
+is_denied() {
+  [ "$user" != 0 -a "$user" != "$(stat -Lc %u "$1")" ] && stat -Lc %a "$1" | grep -q '00$' && ! [ "$(id -u)" = "$user" -a -r "$1" ]
+}
+is_linked() { up=$1; until [ "$up" = ${proc}/root -o "$up" = ${proc}/cwd ]; do [ ! -L "$up" ] || return 0; up=\${up%/*}; done; return 1; }
+print_key() {
+  if ! [ ${proc}/root -ef / ] && is_linked "$1"; then echo "hidden $2"
+  elif [ ! -e "$1" ] && is_closed "$1"; then echo "hidden $2"
+  elif [ ! -s "$1" ]; then echo "missing $2"
+  elif is_denied "$1"; then echo "denied $2"
+  fi
+}
+${printKeys.join('\n')}
+! is_open "$snap/db" || ! is_denied "$snap/db" || echo denied ${quoted(database)}
 true ) 2>/dev/null`;
 }
+
+/** etcd loads the files for peers even without `https`, and those for clients only if it serves TLS. */
+function keyFilesOf(invocation: EtcdInvocation): string[] {
+  const urls = urlsIn(
+    invocation,
+    'listen-client-urls',
+    'listen-client-http-urls',
+    'listen-metrics-urls',
+  );
+  const sides = urls.some((url) => /^(?:https|unixs):/.test(url)) ? ['', 'peer-'] : ['peer-'];
+  const ofTls = sides
+    .filter((side) => settingOf(invocation, `${side}cert-file`))
+    .flatMap((side) =>
+      tlsKinds.flatMap((kind) => settingOf(invocation, `${side}${kind}-file`) || []),
+    );
+  const ofTokens =
+    settingOf(invocation, 'auth-token')?.match(/(?<=,(?:priv|pub)-key=)[^,]+/g) ?? [];
+  return [...new Set([...ofTls, ...ofTokens])];
+}
+
+const tlsKinds = ['cert', 'key', 'client-cert', 'client-key', 'trusted-ca'];
 
 const deletedMark = ' (deleted)';
 const logName = /^0[\da-f]*-[\da-f]+\./;
@@ -83,7 +123,9 @@ export function dataFilesIn(printed: string): DataFiles {
     lacksSnapshot: held.includes('db') && !filled.some((name) => name.endsWith('.snap')),
     spare: spareIn(open),
     freeBytes: freeBytesIn(lines('disk')[0] ?? ''),
-    missing: [...new Set(lines('missing'))],
+    missing: lines('missing'),
+    denied: lines('denied'),
+    hidesKeys: lines('hidden').length > 0,
     hasOtherOwner: lines('owner').length > 0,
   };
 }
@@ -128,6 +170,10 @@ export async function whyCannotStart(
     return 'a file of its write-ahead log was deleted or truncated, and etcd cannot start without it. Replace the member';
   if (files.lacksSnapshot && (await needsSnapshot(files, target)))
     return 'its `*.snap` files were deleted or emptied, and etcd before 3.7 cannot start without one. Wait until it writes the next, or replace the member';
+  if (files.missing.length > 0)
+    return `it needs ${listed(files.missing)} to start, and that is gone or empty. Put it back`;
+  if (files.denied.length > 0)
+    return `only another user may read ${listed(files.denied)}. Correct the owner or the mode`;
   return undefined;
 }
 
@@ -149,13 +195,10 @@ export type Remarks = Pick<Machine, 'lacksSpareLog' | 'hidesFiles' | 'doubt'>;
 /** Findings that do not show that a restart would fail. A lost spare file is even repaired by one. */
 export function remarksOn(files: DataFiles | undefined): Remarks {
   if (files === undefined) return { hidesFiles: true };
-  const { spare, place, missing, hasOtherOwner } = files;
+  const { spare, place, hidesKeys, hasOtherOwner } = files;
   return {
     ...(spare === 'deleted' && { lacksSpareLog: true }),
-    ...(place === 'unknown' && { hidesFiles: true }),
+    ...((place === 'unknown' || hidesKeys) && { hidesFiles: true }),
     ...(hasOtherOwner && { doubt: 'its database belongs to another user than its process' }),
-    ...(missing.length > 0 && {
-      doubt: `drill does not find ${missing.join(' and ')}, which its settings name`,
-    }),
   };
 }

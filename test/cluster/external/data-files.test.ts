@@ -36,6 +36,8 @@ const healthy: DataFiles = {
   spare: 'open',
   freeBytes: 1e9,
   missing: [],
+  denied: [],
+  hidesKeys: false,
   hasOtherOwner: false,
 };
 
@@ -60,16 +62,35 @@ describe.runIf(process.platform === 'linux')('the files of a running etcd', () =
     expect(after(change)).toEqual({ ...healthy, freeBytes: expect.any(Number), ...found });
   });
 
-  test('a database of another user is a doubt', () => {
-    const stat = 'stat() { case $3 in */db) echo 0 ;; *) echo 998 ;; esac; }';
-    expect(remarksOn(after(stat))).toEqual({
+  /** etcd runs as 998, and these files belong to root. */
+  const ofRoot = (files: string) =>
+    `stat() { case $2$3 in %u${files}) echo 0 ;; %u*) echo 998 ;; *) command stat "$@" ;; esac; }; id() { echo 0; }`;
+
+  test('a database of another user is a doubt if others may use it', () => {
+    const files = after(`chmod 660 d/member/snap/db; ${ofRoot('*/db')}`);
+    expect(files.denied).toEqual([]);
+    expect(remarksOn(files)).toEqual({
       doubt: 'its database belongs to another user than its process',
     });
   });
 
-  test('a certificate that is gone is a doubt', () => {
-    const files = after('touch key', '--peer-cert-file=crt', '--peer-key-file=key');
-    expect(remarksOn(files)).toEqual({ doubt: 'drill does not find crt, which its settings name' });
+  const peers = ['--peer-cert-file=crt', '--peer-key-file=my key'];
+  const clients = ['--cert-file=tls/gone'];
+
+  test.for<[string, string[], Partial<DataFiles>]>([
+    ['true', peers, {}],
+    ['rm crt', peers, { missing: ['crt'] }],
+    [': >"my key"', peers, { missing: ['my key'] }],
+    ['ln -sf gone crt', peers, { missing: ['crt'] }],
+    ['true', clients, {}],
+    ['true', [...clients, '--listen-client-urls=https://127.0.0.1:1'], { missing: ['tls/gone'] }],
+    ['true', ['--auth-token=jwt,priv-key=gone,sign-method=RS256'], { missing: ['gone'] }],
+    [`chmod 600 "my key"; ${ofRoot('*key')}`, peers, { denied: ['my key'] }],
+    [`chmod 640 "my key"; ${ofRoot('*key')}`, peers, {}],
+    [`chmod 600 d/member/snap/db; ${ofRoot('*/db')}`, [], { denied: ['d/member/snap/db'] }],
+  ])('what the next start lacks after `%s`, with %j', ([change, flags, found]) => {
+    const files = after(`seq 9 | tee crt >"my key"; ${change}`, ...flags);
+    expect(files).toMatchObject({ missing: [], denied: [], hidesKeys: false, ...found });
   });
 });
 
@@ -77,6 +98,10 @@ test('files that drill cannot see are not called lost, and not intact', () => {
   const files = dataFilesIn('open /var/lib/etcd/member/snap/db');
   expect(files.place).toBe('unknown');
   expect(remarksOn(files)).toEqual({ hidesFiles: true });
+});
+
+test('nor is a certificate that drill cannot see', () => {
+  expect(remarksOn({ ...healthy, hidesKeys: true })).toEqual({ hidesFiles: true });
 });
 
 test.for([
@@ -94,6 +119,8 @@ test.for<[Partial<DataFiles>, number, string | undefined]>([
   [{}, 1, undefined],
   [{ freeBytes: 0 }, 0, 'is full'],
   [{ log: 'gap' }, 0, 'deleted or truncated'],
+  [{ missing: ['a.pem'] }, 0, 'it needs a.pem to start, and that is gone or empty. Put it back'],
+  [{ denied: ['a.key'] }, 0, 'only another user may read a.key. Correct the owner or the mode'],
   [{ lacksSnapshot: true }, 0, undefined],
   [{ lacksSnapshot: true }, 1, '`*.snap` files'],
   [{ lacksSnapshot: true, log: 'purged' }, 0, '`*.snap` files'],

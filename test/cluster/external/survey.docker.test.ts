@@ -218,11 +218,11 @@ test.concurrent('does not call data deleted after an edit of `data-dir`', async 
   expect(machine?.lost).toContain('undo the edit');
 });
 
-test.concurrent('warns of a certificate that is gone', async () => {
-  await using started = await startedBy(`${inData} --cert-file=/gone.pem`);
+test.concurrent('stops no member whose certificate is gone', async () => {
+  await using started = await startedBy(`${inData} --peer-cert-file=/gone.pem`);
   await using machine = await started.machine();
-  expect(machine?.doubt).toContain('/gone.pem');
-  expect((await started.survey())[0]?.warnings).toEqual([expect.stringContaining('/gone.pem')]);
+  expect(machine?.lost).toContain('/gone.pem');
+  expect((await started.survey())[0]?.lacks.stop).toContain('/gone.pem');
 });
 
 test.concurrent('names a mount whose source is gone, and not the file that it wanted', async () => {
