@@ -4,7 +4,7 @@ import { howToRaiseQuota } from '../distribution.ts';
 import { freeSpace } from '../free-space.ts';
 import { howToCompact } from '../how-to-compact.ts';
 import { quotaOf } from '../member-quota.ts';
-import { isLeader, startOf } from '../members.ts';
+import { answering, isLeader, startOf } from '../members.ts';
 import {
   compactedTo,
   compactorOf,
@@ -56,19 +56,30 @@ export const growth = defineRule({
     });
     const [first] = forecasts.toSorted((a, b) => a.leftSeconds - b.leftSeconds);
     if (first === undefined) return cannotTell('quota', 'the growth, because the quota is unknown');
-    if (first.leftSeconds <= (grownBytes < noiseBytes ? daySeconds : soonSeconds))
-      return { passed: `${rate} between compactions`, ...judgeForecast(state, first, rate) };
     const hasFreed =
       grownBytes <= -leastBytes || members.some((each) => each.activity.value.hasCompacted);
-    // With a short retention, every watch has a compaction.
-    if (hasFreed && (scheduleOf(state)?.everySeconds ?? Infinity) > 60)
-      return cannotTell(
-        'freed-pages',
-        'the growth of the database, because a compaction freed pages meanwhile',
-      );
-    return { passed: rate };
+    const isSoon = first.leftSeconds <= (grownBytes < noiseBytes ? daySeconds : soonSeconds);
+    const { problems = [], gaps = [] } = isSoon ? judgeForecast(state, first, rate) : {};
+    if (problems.length + gaps.length > 0) return { problems, gaps };
+    if (hasFreed) return { passed: rate, ...judgeAcrossCompaction(state, first) };
+    return { passed: isSoon ? `${rate} between compactions` : rate };
   },
 });
+
+/** What a compaction has freed is missing from the growth, and what is left may be growth that none removes. */
+function judgeAcrossCompaction(state: ClusterState, { leftSeconds }: Forecast): Judgement {
+  if (leftSeconds <= daySeconds)
+    return cannotTell(
+      'lasting-growth',
+      `whether the database goes on growing in spite of compactions, and is full in ${about(leftSeconds)}`,
+    );
+  // With a short retention, every watch has a compaction.
+  if ((scheduleOf(state)?.everySeconds ?? Infinity) <= 60) return {};
+  return cannotTell(
+    'freed-pages',
+    'the growth of the database, because a compaction freed pages meanwhile',
+  );
+}
 
 /** For a database that is full soon, unless something makes room. */
 function judgeForecast(state: ClusterState, forecast: Forecast, rate: string): Judgement {
@@ -128,13 +139,19 @@ function compactsInTime(state: ClusterState, forecast: Forecast): boolean | unde
   const keptBytes = forecast.perSecond * keptSeconds;
   if (keptBytes > forecast.quotaBytes) return false;
   // No compaction frees the newest values, of whose size drill has only an estimate.
-  if (keptBytes + (estimatedBytes(state) ?? 0) > forecast.quotaBytes) return undefined;
+  if (keptBytes + newestBytes(state) > forecast.quotaBytes) return undefined;
   const dueSeconds = (hasRun ? everySeconds : keptSeconds) - quietSeconds;
   const isOverdue = dueSeconds < -everySeconds;
   if (!isOverdue && forecast.leftSeconds > Math.max(dueSeconds, firstTurn(state))) return true;
   // By their number, etcd compacts only once it has enough revisions.
   if (compactorOf(state).by === 'count') return undefined;
   return hasEverRun && (isOverdue || !hasRun) ? undefined : false;
+}
+
+/** Without a usable sample of keys, they may be all that the database has in use. */
+function newestBytes(state: ClusterState): number {
+  const inUse = answering(state).map(({ inUseBytes, dbSizeBytes }) => inUseBytes ?? dbSizeBytes);
+  return (state.prefixes.value && estimatedBytes(state)) ?? Math.max(...inUse);
 }
 
 /** In how many seconds a compactor that has just started first compacts. */

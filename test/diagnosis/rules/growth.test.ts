@@ -73,6 +73,24 @@ test.for<Case>([
     'unseen lasting-growth',
   ],
   ['a compaction meanwhile', growing(-1), 'unseen freed-pages'],
+  [
+    'full in a day, although a compaction came meanwhile',
+    growing(1, { ...retention('1m'), activity: { hasCompacted: true } }),
+    'unseen lasting-growth',
+  ],
+  [
+    'a compaction that may have hidden most of the growth',
+    growing(0.3, { ...retention('1h'), activity: { hasCompacted: true } }),
+    'unseen freed-pages',
+  ],
+  [
+    'a retention that fits only if the keys, which drill may not read, are small',
+    {
+      ...growing(6, { ...retention('1h'), status: { dbSizeBytes: 2 ** 30, inUseBytes: 2 ** 30 } }),
+      prefixes: { unseen: 'permission denied' },
+    },
+    'unseen next-compaction',
+  ],
 ])('%s', ([, changes, ...expected]) => {
   expect(verdict('growth', changes)).toEqual(expected);
 });
