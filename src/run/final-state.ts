@@ -11,6 +11,9 @@ type Voter = Pick<Member, 'name' | 'admin' | 'client' | 'health'>;
 
 const betweenRoundsMs = 200;
 
+const tooLarge =
+  'Your keys were not compared between the members: hashing that much would delay writes. Run `etcdctl endpoint hashkv --cluster --rev N` at a quiet time.';
+
 /**
  * Records a `final-state` observation of each voting member: revision, hash, term, leader, health, and its
  * lists of members, alarms, leases and users. Reads them again until all members are healthy and agree, for at most 5 s:
@@ -31,6 +34,8 @@ export async function observeFinalState(
     states = await Promise.all(voters.map(read));
   }
   const hashes = cluster.isShared ? await hashExternal(voters) : [];
+  if (hashes.some(({ onlyOwnKeys }) => onlyOwnKeys))
+    write({ type: 'warning', t: nowMs(), message: tooLarge });
   // Members that disagree already, or do not answer, would only delay the result.
   const lacking =
     cluster.isShared && agree(states)

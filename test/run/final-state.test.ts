@@ -78,7 +78,11 @@ async function observe({
   await observeFinalState(cluster, clock, (event) => events.push(event));
   const { history, ...run } = runOf({ events });
   const began = { kind: 'shared', startedMs: 0, restoredRevision: 1, state: () => [] } as const;
-  return converges().judge({ ...run, history: { ...history, ...(isShared && { began }) } });
+  const verdict = converges().judge({
+    ...run,
+    history: { ...history, ...(isShared && { began }) },
+  });
+  return { ...verdict, warnings: events.filter(({ type }) => type === 'warning').length };
 }
 
 const others: Readonly<Record<string, () => ReturnType<typeof answer>>> = {
@@ -145,6 +149,7 @@ describe('a cluster that others write to', () => {
     expect(verdict).toMatchObject({
       status: 'held',
       summary: `All members agree at revision 11${omitted}`,
+      warnings: times === 0 ? 1 : 0,
     });
     expect(hashes).toBe(times);
   });
