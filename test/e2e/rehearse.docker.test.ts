@@ -81,7 +81,7 @@ describe('drill rehearse', { timeout: 180_000 }, () => {
     expect(statSync(run).mode & 0o777).toBe(0o700);
 
     const [, address = ''] = /--endpoints https:\/\/(\S+)/.exec(stdout) ?? [];
-    const [, certificates = ''] = /docker cp (\S+) access/.exec(stdout) ?? [];
+    const [, certificates = ''] = /docker cp (\S+) "\$access"/.exec(stdout) ?? [];
     await docker(['cp', certificates, join(folder.path, 'access')]);
     const read = (pem: string) => readFileSync(join(folder.path, 'access', pem));
     const [ca, cert, key] = [read('ca.pem'), read('root.pem'), read('root-key.pem')];

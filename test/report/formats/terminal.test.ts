@@ -3,6 +3,7 @@ import { describe, expect, test } from 'vitest';
 import type { JournalEvent } from '../../../src/record/journal/events.ts';
 import type { RecordedRun } from '../../../src/record/journal/recorded-run.ts';
 import { terminalReporter } from '../../../src/report/formats/terminal.ts';
+import { usageLines } from '../../../src/report/formats/terminal/kept-cluster.ts';
 import { hostileRun } from '../../fixtures/hostile-run.ts';
 import { partitionRun } from '../../fixtures/recorded-run.ts';
 import { membership } from '../../fixtures/run-builder.ts';
@@ -137,6 +138,13 @@ test('the connection details of a kept cluster come last', () => {
             drill fault list   # all faults
   Remove    drill down 2026-01-14T09-30-00-partition
 `);
+});
+
+test('the key of a kept cluster is copied to a private folder outside the project', () => {
+  expect(usageLines('r1', ['127.0.0.1:1'], 'drill', { tls: true }).slice(0, 2)).toEqual([
+    '  Connect   access=$(mktemp -d) && docker cp drill-r1-m1:/access/. "$access"',
+    '            etcdctl --cacert "$access/ca.pem" --cert "$access/root.pem" --key "$access/root-key.pem" --endpoints https://127.0.0.1:1',
+  ]);
 });
 
 test('lists each membership change with `--verbose`', () => {

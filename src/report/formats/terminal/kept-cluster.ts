@@ -33,14 +33,15 @@ function connectLines(
 ): string[] {
   const flags = [
     ...(tls
-      ? ['--cacert access/ca.pem', '--cert access/root.pem', '--key access/root-key.pem']
+      ? ['--cacert "$access/ca.pem"', '--cert "$access/root.pem"', '--key "$access/root-key.pem"']
       : []),
     ...(auth && !tls ? ['--user root'] : []),
     `--endpoints ${endpoints.map((endpoint) => (tls ? `https://${endpoint}` : endpoint)).join(',')}`,
   ];
-  const password = auth && !tls ? 'ETCDCTL_PASSWORD=$(cat access/password) ' : '';
+  const password = auth && !tls ? 'ETCDCTL_PASSWORD=$(cat "$access/password") ' : '';
   const command = `${password}etcdctl ${flags.join(' ')}`;
   if (!tls && !auth) return [`  Connect   ${command}`];
-  // With `/.`, the files replace those of an earlier cluster instead of landing in a subfolder.
-  return [`  Connect   docker cp drill-${run}-m1:/access/. access`, `            ${command}`];
+  // Only its owner can enter that folder, and it is in no repository.
+  const copy = `access=$(mktemp -d) && docker cp drill-${run}-m1:/access/. "$access"`;
+  return [`  Connect   ${copy}`, `            ${command}`];
 }
