@@ -24,8 +24,6 @@ export function membershipOf(run: RecordedRun): string | undefined {
     if (changes[index + 1]?.t !== t) sizes.push(voters.size);
   }
   if (sizes.length === 1) return undefined;
-  const path = turningPoints(sizes);
-  const size = path.length === 1 ? `kept ${path[0]}` : `went from ${path.join(' to ')}`;
   const isLearner = (member: string) => !voters.has(member) && !left.has(member);
   const toldJoined = (members: ReadonlySet<string>, what: string): string[] => {
     const learners = [...members].filter(isLearner);
@@ -40,7 +38,13 @@ export function membershipOf(run: RecordedRun): string | undefined {
     ...toldJoined(rebuilt, 'left and joined again'),
     ...told([...left], 'left'),
   ];
-  return `the cluster ${size} voters: ${who.join(', ')}`;
+  return `the cluster ${sizesOf(turningPoints(sizes))}: ${who.join(', ')}`;
+}
+
+function sizesOf(path: readonly number[]): string {
+  if (path.length === 1) return `kept ${path[0]} voters`;
+  if (path.length <= 3) return `went from ${path.join(' to ')} voters`;
+  return `had between ${Math.min(...path)} and ${Math.max(...path)} voters, and ${path.at(-1)} at the end`;
 }
 
 const namesOf = ({ members }: { readonly members: readonly { readonly name: string }[] }) =>

@@ -21,6 +21,16 @@ test('describes how the number of voters changed', () => {
   expect(told(...joins)).toBe('the cluster went from 3 to 5 voters: m4 and m5 joined');
 });
 
+test('gives the range if the number of voters went up and down several times', () => {
+  const swaps = [1, 2, 3].flatMap((nth) => [
+    membership(`m${nth + 3}`, 'voter', 1000 * nth),
+    membership(`m${nth}`, 'out', 1000 * nth + 500),
+  ]);
+  expect(told(...swaps)).toBe(
+    'the cluster had between 3 and 4 voters, and 3 at the end: m4, m5 and m6 joined, m1, m2 and m3 left',
+  );
+});
+
 test('describes a rebuilt member, and does not count a learner as a voter', () => {
   const out = membership('m3', 'out', 1000);
   expect(told(out, membership('m3', 'learner', 1100), membership('m3', 'voter', 1200))).toBe(
