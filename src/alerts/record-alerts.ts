@@ -29,6 +29,9 @@ export interface AlertRecording extends AsyncDisposable {
 
 const everyMs = 3000;
 
+/** An alert that is active this soon has not waited for a fault. Prometheus evaluates each group at its own moment. */
+export const activeFromStartMs = 2 * everySeconds * 1000;
+
 /** Evaluates alert rules on a cluster, in one Prometheus for each set of labels, and records every change. */
 export async function recordAlerts(
   { rules, prometheus }: AlertsPlan,
@@ -142,8 +145,7 @@ function watchAlerts(
   let problem: string | undefined;
   const always = new Set<string>();
   const failed = new Set<string>();
-  // Prometheus evaluates each group at its own moment, and the fault comes later.
-  const firstUntilMs = performance.now() + 2 * everySeconds * 1000;
+  const firstUntilMs = performance.now() + activeFromStartMs;
   const look = async (): Promise<void> => {
     const current: typeof known = new Map();
     const rules = (await ruleStates(url)).filter(({ id }) => chosen.has(id));

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { findPrometheus } from '../../src/alerts/find-prometheus.ts';
 import { readRules } from '../../src/alerts/read-rules.ts';
-import { recordAlerts } from '../../src/alerts/record-alerts.ts';
+import { activeFromStartMs, recordAlerts } from '../../src/alerts/record-alerts.ts';
 import { connectEngine } from '../../src/docker/connect-engine.ts';
 import { sleep } from '../../src/lib/wait.ts';
 import { until } from '../fixtures/until.ts';
@@ -91,7 +91,7 @@ test('a run waits only for the chosen rules to clear', async () => {
     new AbortController().signal,
   );
   // An alert that fires from the start is never waited for.
-  await sleep(30_000, new AbortController().signal);
+  await sleep(activeFromStartMs, new AbortController().signal);
   hasLeader = 0;
   await until('an alert in each setup', 60_000, () => changes.length >= 2 || undefined);
   hasLeader = 1;
