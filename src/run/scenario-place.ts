@@ -1,8 +1,9 @@
-import { existsSync, readFileSync, realpathSync } from 'node:fs';
+import { existsSync, realpathSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
 import { z } from 'zod';
 import { DrillError } from '../lib/errors.ts';
 import { withoutEdition } from './import-file.ts';
+import { readText } from '../lib/read-text.ts';
 
 /**
  * `my-drill.ts:12`: the line of the scenario file `source` that led to `error`, or that sets the invalid
@@ -40,7 +41,7 @@ export function missingAwait(source: string): string | undefined {
 /** The text of a scenario file; empty for the name of a built-in drill. */
 export function textOf(source: string): string {
   try {
-    return readFileSync(source, 'utf8');
+    return readText(source);
   } catch {
     return '';
   }
