@@ -175,7 +175,7 @@ function exitUnderLoad(run: RecordedRun, paces: readonly Pace[]): string | undef
 function loadEndMs(run: RecordedRun, paces: readonly Pace[]): number {
   const lastMs = paces.at(-1)?.t ?? 0;
   const next = stepsOf(run).find(({ startMs }) => startMs >= lastMs);
-  const brokeOff = next?.outcome === 'failed' && /^Send \d+ requests per second$/.test(next.name);
+  const brokeOff = next?.outcome === 'failed' && next.role?.kind === 'pace';
   return brokeOff ? next.endMs + noticedWithinMs : lastMs;
 }
 

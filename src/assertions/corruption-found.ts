@@ -33,13 +33,13 @@ function judge(run: RecordedRun): Findings {
   const unnoticed: Violation[] = [];
   const brokenOff = brokenOffIn(run);
   const found: (Detection & { readonly title: string })[] = [];
-  for (const { title, targets, doubts, injectedMs } of injections) {
+  for (const { title, file, targets, doubts, injectedMs } of injections) {
     if (doubts.length > 0) {
       gaps.push(...doubts);
       continue;
     }
     // A kill can tear the log, too, so its repair says nothing about other files.
-    const rejects = title.includes(' wal file ') ? repairedWal : rejectsSnapshot;
+    const rejects = file === 'wal' ? repairedWal : rejectsSnapshot;
     for (const member of targets) {
       // What happens after further damage says nothing about this one, if the member was started in between.
       const nextMs = injections.find(
@@ -50,7 +50,7 @@ function judge(run: RecordedRun): Findings {
       const untilMs = Math.min(replacedMs, nextMs ?? Infinity);
       const notice = firstNotice(run, member, rejects, injectedMs, untilMs);
       const unclear = unclearExit(run, member, injectedMs, untilMs);
-      const blind = whyUntold(run, member, title, injectedMs);
+      const blind = whyUntold(run, member, file, injectedMs);
       const other = found.find((each) => each.event === notice?.event && each.title !== title);
       if (other !== undefined)
         gaps.push(
@@ -90,11 +90,16 @@ function judge(run: RecordedRun): Findings {
 }
 
 /** Why a member says nothing about a damaged file, although it copes with it. */
-function whyUntold(run: RecordedRun, member: string, title: string, t: number): string | undefined {
-  if (title.includes(' snapshot file ') && satisfies(versionAt(run, member, t) ?? '', '>=3.7.0-0'))
+function whyUntold(
+  run: RecordedRun,
+  member: string,
+  file: string | undefined,
+  t: number,
+): string | undefined {
+  if (file === 'snapshot' && satisfies(versionAt(run, member, t) ?? '', '>=3.7.0-0'))
     return 'from 3.7 on, etcd starts without reading that file';
   const isQuiet = eventsOf(run, 'leader').length > 0 && eventsOf(run, 'elected').length === 0;
-  return / (?:wal|snapshot) file /.test(title) && isQuiet
+  return (file === 'wal' || file === 'snapshot') && isQuiet
     ? 'only the log tells of a repair, and it needs `--log-level=info`'
     : undefined;
 }

@@ -11,14 +11,14 @@ import { type FsyncTimes, fsyncTimes } from './evidence/fsync-times.ts';
 const slowMs = 100;
 
 const options = z.strictObject({
-  /** Name of the fault that is injected twice. */
-  fault: z.string(),
+  /** Compares the faults with this name, instead of those with the trait `loads-disk`. */
+  fault: z.string().optional(),
   /** Factor by which the p99 of syncs must be higher under the last fault than under the first. */
   times: z.number().positive(),
 });
 
 /**
- * Compares two faults of the same kind on one member: the first on another disk, the last on the disk of
+ * Compares two faults that load a disk of one member: the first on another disk, the last on the disk of
  * its WAL. Under the last one, the p99 of WAL syncs must be at least `times` as long. Other load on the
  * machine slows down both, so the difference comes from the disk. Only the bounds of etcd's buckets decide.
  */
@@ -30,16 +30,19 @@ export const fsyncSpared = defineCheck(
 );
 
 function judge(run: RecordedRun, { fault, times }: z.output<typeof options>): Findings {
-  const windows = faultsOf(run).filter(({ name }) => name === fault);
+  const windows = faultsOf(run).filter(({ name, traits }) =>
+    fault === undefined ? traits.has('loads-disk') : name === fault,
+  );
+  const which = fault === undefined ? 'faults that load a disk' : `\`${fault}\` faults`;
   const names = new Set(faultsOf(run).map(({ name }) => `\`${name}\``));
-  if (windows.length === 0 && names.size > 0)
+  if (fault !== undefined && windows.length === 0 && names.size > 0)
     return { gaps: [`The run has no fault named \`${fault}\`, only ${listed([...names])}`] };
   const [beside, on] = [windows[0], windows.at(-1)];
   if (beside === undefined || on === undefined || beside === on)
-    return { skipped: `The comparison needs two \`${fault}\` faults, but this run has fewer` };
+    return { skipped: `The comparison needs two ${which}, but this run has fewer` };
   const [member] = beside.targets;
   if (member === undefined || on.targets[0] !== member)
-    return { skipped: `The \`${fault}\` faults were not on the same member` };
+    return { skipped: `The ${which} were not on the same member` };
 
   // A throttle that comes and goes with the first load is part of it.
   const [first = beside] = faultsOf(run).filter(

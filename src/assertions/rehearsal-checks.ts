@@ -6,6 +6,7 @@ import { bytes, count, duration, instant, quantity, amount } from '../lib/format
 import { lacksKeys } from '../facts/lacks-keys.ts';
 import { type Assertion, defineCheck, type Findings, measurement } from './assertion.ts';
 import { isAboutUser } from './evidence/exit-reason.ts';
+import { isCompacted } from '../etcd/error.ts';
 
 /** What every rehearsal of a backup is judged by. */
 export const rehearsalAssertions: readonly (() => Assertion)[] = [
@@ -237,7 +238,7 @@ function sameAsLive({ live, manifest, snapshot }: Rehearsal): Findings {
   if (live.kind === 'unknown') {
     const { reason } = live;
     // Every cluster compacts sooner or later. Anything else may be a wrong address.
-    return reason.includes('has compacted revision') ? { skipped: reason } : { gaps: [reason] };
+    return isCompacted(reason) ? { skipped: reason } : { gaps: [reason] };
   }
   const { endpoint, clusterId, keys, revision } = live.value;
   if (manifest !== null && manifest.clusterId !== clusterId)

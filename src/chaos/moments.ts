@@ -4,6 +4,7 @@ import { readCounter } from '../cluster/metrics.ts';
 import { DrillError, exitCode, messageOf } from '../lib/errors.ts';
 import type { Action } from '../record/sequence.ts';
 import type { Stage } from '../run/stage.ts';
+import { withRole } from '../run/step.ts';
 
 /** An action that has begun. */
 export interface Begun {
@@ -59,7 +60,7 @@ export async function recovered(
   const ends = await Promise.all(begun.map(({ over }) => over));
   const failed = ends.flat().find((end) => end.status === 'rejected');
   if (failed) throw failed.reason;
-  await step({ id: 'recover', title: 'Recover' }, () =>
+  await step({ id: 'recover', ...withRole('wait', 'Recover') }, () =>
     cluster
       .converges({ within: withElection(cluster, convergesWithinMs) })
       .catch((error: unknown) => {

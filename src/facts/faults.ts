@@ -13,6 +13,8 @@ export interface Fault {
   /** What it did to the cluster, in past tense; absent in older journals. */
   readonly effect?: string;
   readonly targets: readonly string[];
+  /** The kind of file that it damages: `db`, `wal` or `snapshot`. */
+  readonly file?: string;
   /** The links whose packets it delays, drops or changes. */
   readonly shaped?: Cut['links'];
   /** Whether it lasted. Damage and resets are over as soon as they are injected. */
@@ -125,6 +127,7 @@ function faultOf(
   );
   const story = life.reduce(told, { state: 'injecting', proof: 'none', evidence: [] });
   const traits = new Set(injecting.traits);
+  const { file } = injecting.parameters;
   const naturalRevert = injecting.parameters['heal'] === 'natural' || traits.has('leaves-backoff');
   const healing = first(life, 'fault.healing');
   const off = healing?.pauses ?? [];
@@ -143,6 +146,7 @@ function faultOf(
     leader: leaderAt(run, injecting),
     ...(cut !== undefined && { cut }),
     ...(injecting.flaps && { flaps: injecting.flaps }),
+    ...(typeof file === 'string' && { file }),
     ...(traits.has('repeats') && { flapsForMs: Number(injecting.parameters['on']) }),
     ...(lossy && { lossy }),
     loadsHost: injecting.loadsHost === true,

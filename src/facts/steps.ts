@@ -93,24 +93,10 @@ export function stepsWithId(run: RecordedRun, id: string): Step[] {
 
 /** Leaves out the steps that drill adds around a scenario, which may use the same titles. */
 function ofScenario(all: readonly Step[]): Step[] {
-  const steps = all.slice(all.findIndex(({ name }) => name === 'Wait for a steady state') + 1);
-  const [first, second] = steps;
-  const hasAlerts =
-    first?.name === 'Start Prometheus' &&
-    (first.outcome !== 'done' || second?.name === 'Evaluate the alert rules');
-  const last = (title: RegExp) => steps.findLast(({ name }) => title.test(name));
-  const added = [
-    ...(hasAlerts ? [first, last(/^Wait until the alerts have cleared$/)] : []),
-    hasAlerts && second?.name === 'Evaluate the alert rules' && second,
-    last(/^Keep the load running until \d+ power cuts$/),
-    last(/^Keep the load running until \d+ operations$/),
-    last(/^Check the final state$/),
-    last(/^Start a cluster from each power cut$/),
-  ];
-  // Without a steady state, the scenario has not begun.
-  const hasBegun =
-    steps.length < all.length || !/^(?:Start|Attach to) the cluster$/.test(first?.name ?? '');
-  return hasBegun ? steps.filter((step) => !added.includes(step)) : [];
+  const steady = all.findIndex(({ role }) => role?.kind === 'steady');
+  // The start of the cluster has failed.
+  if (steady === -1 && all[0]?.role?.kind === 'added') return [];
+  return all.slice(steady + 1).filter(({ role }) => role?.kind !== 'added');
 }
 
 type Part = Pick<Step, 'startMs' | 'endMs' | 'outcome'>;

@@ -1,8 +1,8 @@
 import { absences } from '../facts/absences.ts';
 import { type Fault, faultsOf } from '../facts/faults.ts';
 import { without } from '../facts/span.ts';
+import { stepsOf } from '../facts/steps.ts';
 import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
-import { finalStep, steadyStep } from '../run/timeline.ts';
 import type { StageEnd } from './judge-stage.ts';
 
 export type Disturbance = Pick<
@@ -48,23 +48,22 @@ export function longestFaultMs(all: readonly Disturbance[]): number {
   return longestMs;
 }
 
-/** Steps that cause nothing. */
-const waits = ['Recover', finalStep];
-
 /** What may raise an alert in a stage: its faults, or else its steps and the stops of members. */
 export function disturbancesOf(run: RecordedRun): readonly Disturbance[] {
   const faults = faultsOf(run)
     .flatMap((fault) => whilePresent(run, fault))
     .toSorted((a, b) => a.injectingMs - b.injectingMs);
-  const steady = eventsOf(run, 'step.ended').find(({ step }) => step === steadyStep);
+  const steady = stepsOf(run).find(
+    ({ role, outcome }) => role?.kind === 'steady' && outcome !== 'running',
+  );
   if (faults.length > 0 || steady === undefined) return faults;
-  const lastMs = run.events.at(-1)?.t ?? steady.t;
+  const lastMs = run.events.at(-1)?.t ?? steady.endMs;
   const stops = stopsIn(run, lastMs);
   const starts = eventsOf(run, 'step.started')
-    .filter(({ t, step }) => t >= steady.t && !waits.includes(step))
+    .filter(({ t, role }) => t >= steady.endMs && role?.kind !== 'wait' && role?.kind !== 'added')
     .map(({ t }) => t);
   // It may have acted at any time.
-  if (stops.length + starts.length === 0) return [lasting(steady.t, lastMs, lastMs)];
+  if (stops.length + starts.length === 0) return [lasting(steady.endMs, lastMs, lastMs)];
   // Any step may be the cause, so silence proves something only after the last.
   if (stops.length === 0) return starts.map((t) => lasting(t, t, t === starts.at(-1) ? lastMs : t));
   const steps = starts.map((t) => lasting(t, t, t));

@@ -16,6 +16,7 @@ import { readKeyspace, readOnceLed } from './read-keyspace.ts';
 import type { Stage } from './stage.ts';
 import { isCompacted } from '../etcd/error.ts';
 import { compareHashes } from '../etcd/compare-hashes.ts';
+import { withRole } from './step.ts';
 
 /** What all disks contained at one moment, while the cluster went on. */
 interface PowerCut {
@@ -178,7 +179,7 @@ async function checkCuts(
   cuts: readonly PowerCut[],
 ): Promise<void> {
   if (cuts.length === 0) return;
-  await step('Start a cluster from each power cut', async () => {
+  await step(withRole('added', 'Start a cluster from each power cut'), async () => {
     for (const cut of cuts.toSorted((one, other) => one.atMs - other.atMs)) {
       const { atMs, revision } = cut;
       const startedMs = nowMs();

@@ -20,7 +20,7 @@ import { type Recorder, openRecorder } from './recorder.ts';
 import { withAlerts } from './with-alerts.ts';
 import { watchRejections } from './watch-rejections.ts';
 import { startEvent } from './start-event.ts';
-import { performStep } from './step.ts';
+import { performStep, withRole } from './step.ts';
 import { performTimeline } from './timeline.ts';
 import { UndoStack } from '../lib/undo-stack.ts';
 import pTimeout from 'p-timeout';
@@ -142,7 +142,7 @@ async function perform(
     return { kind: 'done' };
   }
   const title = plan.shared ? 'Attach to the cluster' : startStep;
-  const { cluster, keep } = await performStep({ title }, recorder, async () => {
+  const { cluster, keep } = await performStep(withRole('added', title), recorder, async () => {
     const opening = plan.shared
       ? attachCluster({ ...start, ...plan.shared }).then((attached) => ({
           cluster: attached,

@@ -7,12 +7,20 @@ import type { Stage, StepLabel, StepName } from './stage.ts';
 
 export type StepRole = JournalEventOf<'step.started'>['role'];
 
+type LabelWithRole = StepLabel & { readonly role?: StepRole };
+
+/** Names a step that checks must know, whatever its title is. */
+export const withRole = (
+  kind: 'steady' | 'added' | 'wait' | 'pace',
+  title: string,
+): LabelWithRole => ({ title, role: { kind } });
+
 /**
  * Runs a step and records how it ended. An error is recorded with the exit code that it leads to, so that
  * assertions can tell a failed check from a failed machine, and is thrown again.
  */
 export async function performStep<T>(
-  { id, title, effect, role }: StepLabel & { readonly role?: StepRole },
+  { id, title, effect, role }: LabelWithRole,
   { nowMs, write }: Pick<Recorder, 'nowMs' | 'write'>,
   body: () => Promise<T>,
 ): Promise<T> {
@@ -65,7 +73,7 @@ export function stepsOf(
   const step = <T>(name: StepName, role: StepRole, body: () => Promise<T>): Promise<T> => {
     const named = typeof name === 'string' ? { title: name } : name;
     onStep(named.title);
-    return performStep({ ...named, role }, recorder, body);
+    return performStep({ role, ...named }, recorder, body);
   };
   return {
     step: (name, body) => step(name, undefined, body),

@@ -17,13 +17,8 @@ import type { LoadCounts } from '../load/load.ts';
 import { missingAwait, textOf, thrownAt } from './scenario-place.ts';
 import { requireOwnPrefix } from './own-keys.ts';
 import { recordDirectWrites } from './record-direct-writes.ts';
-import { recordFailure, requireEnded } from './step.ts';
+import { recordFailure, requireEnded, withRole } from './step.ts';
 import type { TimelineContext } from './timeline-context.ts';
-
-/** The last step before those of the scenario. */
-export const steadyStep = 'Wait for a steady state';
-/** The first one after them. */
-export const finalStep = 'Check the final state';
 
 /**
  * Starts the load, waits for a steady state, runs the drill's own timeline, and records the final state
@@ -49,7 +44,7 @@ export async function performTimeline(context: TimelineContext): Promise<Timelin
   // A writer that the scenario has not stopped goes on during the final read.
   using recording = new DisposableStack();
   try {
-    await stage.step(steadyStep, () =>
+    await stage.step(withRole('steady', 'Wait for a steady state'), () =>
       allSettled([
         awaitSteadyState(cluster, {
           progress,
@@ -70,13 +65,14 @@ export async function performTimeline(context: TimelineContext): Promise<Timelin
     requireEnded(recorder);
     if (cuts && cuts.made() < (cell.powerCuts ?? 0))
       await stage.step(
-        `Keep the load running until ${cell.powerCuts} power cuts`,
+        withRole('added', `Keep the load running until ${cell.powerCuts} power cuts`),
         async () => cuts?.enough,
       );
     const { operations } = context;
     if (sentOperations(clients.progress()) < operations)
-      await stage.step(`Keep the load running until ${operations} operations`, () =>
-        operationsDone(operations, clients.progress, signal),
+      await stage.step(
+        withRole('added', `Keep the load running until ${operations} operations`),
+        () => operationsDone(operations, clients.progress, signal),
       );
   } catch (error) {
     signal.throwIfAborted();
@@ -86,7 +82,7 @@ export async function performTimeline(context: TimelineContext): Promise<Timelin
   }
   try {
     await cuts?.stop();
-    await stage.step(finalStep, async () => {
+    await stage.step(withRole('added', 'Check the final state'), async () => {
       await kubernetes?.recordFinalState();
       await clients.recordFinalState(cluster);
       // The load has stopped, so what keeps the processors busy now are other programs.

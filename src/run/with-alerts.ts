@@ -10,6 +10,7 @@ import { guestLoad } from './begin-shared.ts';
 import { type Cell, settled } from './cells.ts';
 import type { Recorder } from './recorder.ts';
 import type { Scenario } from './scenario.ts';
+import { withRole } from './step.ts';
 
 interface Place {
   readonly folder: string;
@@ -47,17 +48,16 @@ export function withAlerts(
     definition: { ...definition, load },
     async timeline(stage) {
       const targets = targetsOf(stage.cluster);
-      const recording = await stage.step('Start Prometheus', () =>
+      const recording = await stage.step(withRole('added', 'Start Prometheus'), () =>
         beginDisposable(undo, 'stop Prometheus', () =>
           recordAlerts(alerts, targets, folder, recorder, signal),
         ),
       );
-      await stage.step('Evaluate the alert rules', () => stage.load.run(before));
+      await stage.step(withRole('added', 'Evaluate the alert rules'), () => stage.load.run(before));
       try {
         await timeline(stage);
-        await stage.step({ id: 'clear', title: 'Wait until the alerts have cleared' }, () =>
-          recording.cleared(alerts.clearWithinMs),
-        );
+        const clear = { id: 'clear', ...withRole('added', 'Wait until the alerts have cleared') };
+        await stage.step(clear, () => recording.cleared(alerts.clearWithinMs));
       } finally {
         if (!signal.aborted) await recording.explain();
       }

@@ -5,6 +5,7 @@ import {
   integer,
   kill,
   type Member,
+  recover,
   requireMajorityWithoutOne,
   scenario,
   sound,
@@ -43,7 +44,7 @@ export default scenario(
     ],
   },
   async (stage) => {
-    const { cluster, load, step, parameters } = stage;
+    const { cluster, load, parameters } = stage;
     const { rounds } = parameters;
     if (parameters.how === 'kill') requireMajorityWithoutOne(cluster);
     const voters = cluster.voters();
@@ -60,7 +61,7 @@ export default scenario(
       else await die(stage, leader);
       await load.run(parameters.pace);
     }
-    await step('Recover', () => cluster.converges({ within: '10s' }));
+    await recover(stage, '10s');
   },
 );
 

@@ -38,7 +38,7 @@ export default scenario(
     },
     load: { defrag: false },
     assertions: ({ hold }) => [
-      fsyncSpared({ fault: 'disk-noisy', times: 5 }),
+      fsyncSpared({ times: 5 }),
       ...ridesOut({ within: '10s', writes: 50, hold }),
     ],
   },

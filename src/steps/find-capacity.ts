@@ -13,6 +13,7 @@ import { processorShare, sendAtPace } from '../load/send-at-pace.ts';
 import { type LoadSpec, type LoadSpecInput, loadSpec } from '../load/spec.ts';
 import { bytes } from '../lib/format.ts';
 import type { Stage } from '../run/stage.ts';
+import { withRole } from '../run/step.ts';
 
 /** The result of one load step. */
 interface Tried {
@@ -56,7 +57,7 @@ export async function findCapacity(
     const tried: Tried[] = [];
     for (let pace = nextPace(tried, startAt); pace !== undefined; pace = nextPace(tried, startAt)) {
       const perSecond = pace;
-      await stage.step(`Send ${perSecond} requests per second`, async () => {
+      await stage.step(withRole('pace', `Send ${perSecond} requests per second`), async () => {
         await requireRoom(voters, spec, (perSecond * forMs) / 1000);
         const beganMs = stage.nowMs();
         const found = await sendAtPace({

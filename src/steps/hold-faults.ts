@@ -1,6 +1,7 @@
 import type { Fault } from '../cluster/fault.ts';
 import type { Duration } from '../lib/duration.ts';
 import type { Stage } from '../run/stage.ts';
+import { withRole } from '../run/step.ts';
 import { injectAll } from './inject-all.ts';
 
 export interface Hold {
@@ -39,7 +40,7 @@ export async function recover(
   { cluster, load, step }: HoldStage,
   within: Duration = '15s',
 ): Promise<void> {
-  await step('Recover', async () => {
+  await step(withRole('wait', 'Recover'), async () => {
     await cluster.converges({ within });
     await load.run('2s');
   });

@@ -342,8 +342,10 @@ describe('each check', () => {
     [
       'live',
       'not-exercised',
-      rehearsedRun({ live: { kind: 'unknown', reason: 'It has compacted revision 500' } }),
-      'It has compacted revision 500',
+      rehearsedRun({
+        live: { kind: 'unknown', reason: 'mvcc: required revision has been compacted' },
+      }),
+      'mvcc: required revision has been compacted',
     ],
     [
       'live',

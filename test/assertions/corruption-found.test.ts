@@ -8,7 +8,7 @@ import { load, memberState, notOk, runOf } from '../fixtures/run-builder.ts';
 const { judge } = corruptionFound();
 
 /** A bit flipped in a file of m2 while m2 is down, 1 s into the run. */
-const damage = (name = 'bit-flip'): JournalEvent[] => [
+const damage = (name = 'bit-flip', file = 'db'): JournalEvent[] => [
   {
     type: 'fault.injecting',
     t: 900,
@@ -17,7 +17,7 @@ const damage = (name = 'bit-flip'): JournalEvent[] => [
     title: 'flip a bit in the db of m2',
     targets: ['m2'],
     undo: 'irreversible',
-    parameters: {},
+    parameters: { file },
   },
   { type: 'fault.injected', t: 1000, fault: 'f1' },
   { type: 'fault.proved', t: 1100, fault: 'f1', evidence: ['byte 7 reads 0x31'] },
@@ -272,8 +272,7 @@ test.each([
   ['wal', 'held'],
   ['db', 'violated'],
 ])('a repaired log after damage to the %s file: %s', (file, status) => {
-  const title = `Truncate the ${file} file of m2`;
-  const faults = damage('truncate').map((each) => ('title' in each ? { ...each, title } : each));
+  const faults = damage('truncate', file);
   const { level, message } = parseLogLine(
     '{"level":"info","msg":"repaired WAL","error":"unexpected EOF"}',
   );
@@ -307,12 +306,11 @@ test.each([
   ['wal', '3.7.3', false, 'inconclusive'],
   ['wal', '3.7.3', true, 'violated'],
 ])('silence about the %s file on %s; etcd logs its elections: %s', (file, to, logs, status) => {
-  const title = `Truncate the ${file} file of m2`;
   const events: JournalEvent[] = [
     { type: 'observation', t: 1, name: 'version', member: 'm2', data: { to } },
     { type: 'leader', t: 500, leader: 'm1', term: 2 },
     ...(logs ? [{ type: 'elected', t: 400, member: 'm1', term: 2 } as const] : []),
-    ...damage('truncate').map((each) => ('title' in each ? { ...each, title } : each)),
+    ...damage('truncate', file),
   ];
   expect(judge(runOf({ events })).status).toBe(status);
 });

@@ -31,7 +31,7 @@ const noise = (fault: string, injectedMs: number, target = 'm1', name = 'disk-no
   );
 
 const judge = (events: readonly JournalEvent[], times = 4) =>
-  fsyncSpared({ fault: 'disk-noisy', times }).judge(runOf({ events }));
+  fsyncSpared({ times }).judge(runOf({ events }));
 
 const two = [...noise('f1', 10_000), ...noise('f2', 30_000)];
 const quiet = [sample(1000, 0, 0, 0), sample(9000, 100, 0, 0)];
@@ -117,11 +117,11 @@ test('is inconclusive if a fault has no recorded syncs or was not active', () =>
 test('is skipped with fewer than two such faults, or if they target different members', () => {
   expect(judge([...noise('f1', 10_000), ...noise('f2', 30_000, 'm1', 'delay')])).toMatchObject({
     status: 'not-exercised',
-    summary: 'The comparison needs two `disk-noisy` faults, but this run has fewer',
+    summary: 'The comparison needs two faults that load a disk, but this run has fewer',
   });
   expect(judge([...noise('f1', 10_000), ...noise('f2', 30_000, 'm2')])).toMatchObject({
     status: 'not-exercised',
-    summary: 'The `disk-noisy` faults were not on the same member',
+    summary: 'The faults that load a disk were not on the same member',
   });
 });
 
@@ -179,6 +179,21 @@ test('a throttle that comes before the noise is not part of the time without loa
   const verdict = judge([...two, ...quiet, ...throttled, ...busy]);
   expect(verdict.status).toBe('violated');
   expect(verdict.measurements[1]?.label).toMatch(/"noise f\d" and "noise f\d"/);
+});
+
+test.for([
+  ['a trait', {}, ['loads-disk'], 'violated'],
+  ['its name', { fault: 'backup-job' }, [], 'violated'],
+  ['neither', {}, [], 'not-exercised'],
+] as const)('with %s, the verdict on a fault of the user', ([, options, traits, status]) => {
+  const own = two.map((event) =>
+    event.type === 'fault.injecting'
+      ? { ...event, name: 'backup-job', traits: [...traits] }
+      : event,
+  );
+  const busy = [11_000, 19_000, 31_000, 39_000].map((t, nth) => sample(t, 100, 0, 10 * nth));
+  const run = runOf({ events: [...own, ...quiet, ...busy] });
+  expect(fsyncSpared({ ...options, times: 4 }).judge(run).status).toBe(status);
 });
 
 test('is inconclusive if no fault has its name', () => {

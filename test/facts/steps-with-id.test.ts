@@ -1,8 +1,10 @@
 import { expect, test } from 'vitest';
 import { stepsWithId } from '../../src/facts/steps.ts';
-import { finalStep, steadyStep } from '../../src/run/timeline.ts';
 import { runOf } from '../fixtures/run-builder.ts';
 
+// As in stored journals, whose steps have no roles.
+const steadyStep = 'Wait for a steady state';
+const finalStep = 'Check the final state';
 const steps = [
   { step: 'Start the cluster' },
   { step: steadyStep },
@@ -23,6 +25,21 @@ test.for([
   ['Check', []],
 ] as const)('`%s` names the steps %j', ([id, names]) => {
   expect(stepsWithId(run, id).map(({ name }) => name)).toEqual(names);
+});
+
+test('steps with roles are known by these, and not by their titles', () => {
+  const own = [
+    { step: 'Boot', role: { kind: 'added' } },
+    { step: 'Calm down', role: { kind: 'steady' } },
+    { step: steadyStep },
+    { step: finalStep },
+    { step: 'Compare', role: { kind: 'added' } },
+  ] as const;
+  const events = own.map((step, t) => ({ type: 'step.started', t, ...step }) as const);
+  expect(stepsWithId(runOf({ events }), '').map(({ name }) => name)).toEqual([
+    steadyStep,
+    finalStep,
+  ]);
 });
 
 test('attaching to a cluster is no step of the scenario', () => {

@@ -1,16 +1,20 @@
 import { expect, test } from 'vitest';
 import { disturbancesOf, laterCauses, longestFaultMs } from '../../src/gameday/disturbances.ts';
 import type { JournalEvent } from '../../src/record/journal/events.ts';
-import { finalStep, steadyStep } from '../../src/run/timeline.ts';
 import { faultEvents, memberState, runOf } from '../fixtures/run-builder.ts';
 
 const steps: JournalEvent[] = [
-  { type: 'step.started', t: 1000, step: steadyStep },
-  { type: 'step.ended', t: 4000, step: steadyStep, outcome: 'done' },
+  { type: 'step.started', t: 1000, step: 'Settle', role: { kind: 'steady' } },
+  { type: 'step.ended', t: 4000, step: 'Settle', outcome: 'done' },
   { type: 'step.started', t: 4001, step: 'Act' },
 ];
 const second: JournalEvent = { type: 'step.started', t: 4500, step: 'Repair' };
-const last: JournalEvent = { type: 'step.started', t: 20_000, step: finalStep };
+const last: JournalEvent = {
+  type: 'step.started',
+  t: 20_000,
+  step: 'Compare',
+  role: { kind: 'added' },
+};
 const restarts: JournalEvent[] = [
   memberState('m1', 'stopped', 5000),
   { type: 'observation', t: 5500, name: 'ended', member: 'm1', data: {} },
@@ -25,7 +29,7 @@ test.for([
   ['no step', [...steps.slice(0, 2), last], { injectingMs: 4000, injectedMs: 20_000 }, 16_000],
   [
     'a step and its recovery',
-    [...steps, { ...second, step: 'Recover' }, last],
+    [...steps, { ...second, role: { kind: 'wait' } }, last],
     { injectingMs: 4001 },
     15_999,
   ],

@@ -21,7 +21,6 @@ import { removePractice } from '../../src/gameday/practice-cluster.ts';
 import { wordsOf } from '../../src/gameday/stage-words.ts';
 import { durationMs } from '../../src/lib/duration.ts';
 import type { JournalEvent } from '../../src/record/journal/events.ts';
-import { steadyStep } from '../../src/run/timeline.ts';
 import { startFakeMembers } from '../fixtures/fake-members.ts';
 import { manifest, rehearsal } from '../fixtures/rehearsal.ts';
 import { resultOf as savedResult } from '../fixtures/results.ts';
@@ -538,7 +537,8 @@ test('a stage without faults allows for its slowest stop, even inside a nested s
   const { argv } = process;
   onTestFinished(() => void (process.argv = argv));
   const events = [
-    { type: 'step.ended', t: 4000, step: steadyStep, outcome: 'done' },
+    { type: 'step.started', t: 3000, step: 'Settle', role: { kind: 'steady' } },
+    { type: 'step.ended', t: 4000, step: 'Settle', outcome: 'done' },
     { type: 'step.started', t: 4001, step: 'Maintenance' },
     { type: 'step.started', t: 4002, step: 'Restart m1' },
     { type: 'member.state', t: 5000, member: 'm1', state: 'stopped' },

@@ -51,8 +51,8 @@ test('sends no requests to a learner', async () => {
   const stage = {
     cluster: { members: [m1, { ...m1, name: 'learner' }], voters: () => [m1] },
     client: ({ name }: Member) => asked.push(name),
-    step: (name: string) =>
-      name.startsWith('Send') ? Promise.reject(new Error('stopped')) : Promise.resolve(0),
+    step: (name: { role?: { kind: string } }) =>
+      name.role?.kind === 'pace' ? Promise.reject(new Error('stopped')) : Promise.resolve(0),
     random: seededRandom(1),
   } as unknown as Stage;
   await expect(findCapacity(stage, { load: {}, p99Ms: 50, holdMs: 1 })).rejects.toThrow('stopped');

@@ -21,7 +21,7 @@ export const diskNoisy = defineFault({
   summary: "Run other processes that write and sync on a member's disk.",
   undo: 'leased',
   needs: 'a cluster with `disks` (uses SYS_ADMIN)',
-  traits: ['slows'],
+  traits: ['slows', 'loads-disk'],
   on: 'member',
   parameters: {
     disk: diskChoice,

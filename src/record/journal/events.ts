@@ -58,6 +58,14 @@ const stepRole = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('recovery'), sinceMs: z.number() }),
   /** A part of the recovery that contains it. */
   z.object({ kind: z.literal('phase') }),
+  /** drill waits for a steady state. The scenario begins after it. */
+  z.object({ kind: z.literal('steady') }),
+  /** Any other step that drill adds around the scenario. */
+  z.object({ kind: z.literal('added') }),
+  /** The scenario only waits for the cluster to recover. */
+  z.object({ kind: z.literal('wait') }),
+  /** One rate in a search for the capacity. */
+  z.object({ kind: z.literal('pace') }),
 ]);
 
 /** How the run was started. The first event and `run.json` contain all of it. */

@@ -22,6 +22,8 @@ export const faultTrait = z.enum([
   'fails-late',
   /** It may delay every answer of its targets. */
   'slows',
+  /** Other programs write to a disk of its targets. */
+  'loads-disk',
   /** Its targets cannot sync, so they can neither vote nor lead. */
   'stalls-disk',
   /** The kernel keeps its targets from the processors, which looks like a stall of the machine. */

@@ -10,13 +10,50 @@ export function migrated(events: readonly JournalEvent[]): JournalEvent[] {
   const members = events
     .flatMap((event) => (event.type === 'cluster.started' ? event.members : []))
     .map(({ name }) => name);
+  const roles = storedRoles(events.filter((event) => event.type === 'step.started'));
   return events.map((event) => {
+    const kind = roles.get(event);
+    if (event.type === 'step.started' && kind) return { role: { kind }, ...event };
     if (event.type === 'verdict') return { ...event, verdict: migratedVerdict(event.verdict) };
     if (event.type === 'observation' && event.name === 'power-cut') return withExit(event);
     if (event.type === 'observation' && event.name === rehearsalObservation)
       return withTimeout(event);
     return event.type === 'fault.injecting' ? withFlaps(withTraits(event), members) : event;
   });
+}
+
+type Started = JournalEventOf<'step.started'>;
+type StoredRole = 'steady' | 'added' | 'wait' | 'pace';
+
+/** For journals in which only their titles tell drill's own steps from those of the scenario. */
+function storedRoles(all: readonly Started[]): Map<JournalEvent | undefined, StoredRole> {
+  const roles = new Map<JournalEvent | undefined, StoredRole>();
+  if (all.some(({ role }) => role?.kind === 'added' || role?.kind === 'steady')) return roles;
+  for (const each of all) {
+    if (each.step === 'Recover') roles.set(each, 'wait');
+    if (/^Send \d+ requests per second$/.test(each.step)) roles.set(each, 'pace');
+  }
+  if (/^(?:Start|Attach to) the cluster$/.test(all[0]?.step ?? '')) roles.set(all[0], 'added');
+  const steady = all.findIndex(({ step }) => step === 'Wait for a steady state');
+  for (const each of addedAmong(all.slice(steady + 1))) roles.set(each, 'added');
+  return roles.set(all[steady], 'steady');
+}
+
+/** A scenario may use the same titles, so the place counts, too. */
+function addedAmong(steps: readonly Started[]): (Started | undefined)[] {
+  const last = (title: RegExp) => steps.findLast(({ step }) => title.test(step));
+  const [first, second] = steps;
+  // If Prometheus does not start, the final state is all that follows.
+  const hasAlerts =
+    first?.step === 'Start Prometheus' &&
+    [undefined, 'Evaluate the alert rules', 'Check the final state'].includes(second?.step);
+  return [
+    ...(hasAlerts ? [first, second, last(/^Wait until the alerts have cleared$/)] : []),
+    last(/^Keep the load running until \d+ power cuts$/),
+    last(/^Keep the load running until \d+ operations$/),
+    last(/^Check the final state$/),
+    last(/^Start a cluster from each power cut$/),
+  ];
 }
 
 function withExit(event: JournalEventOf<'observation'>): JournalEventOf<'observation'> {
@@ -63,7 +100,7 @@ const storedTraits = new Map<string, readonly FaultTrait[]>([
   ['disk-errors', ['may-end-etcd', 'drops-writes']],
   ['disk-full', ['may-end-etcd', 'fills-disk']],
   ['disk-latency', ['slows']],
-  ['disk-noisy', ['slows']],
+  ['disk-noisy', ['slows', 'loads-disk']],
   ['disk-read-only', ['may-end-etcd']],
   ['disk-stall', ['slows', 'stalls-disk']],
   ['disk-throttle', ['slows']],
