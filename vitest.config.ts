@@ -21,6 +21,12 @@ export default defineConfig({
           name: 'unit',
           include: ['test/**/*.test.ts'],
           exclude: [needsDocker],
+          tags: [
+            {
+              name: 'programs',
+              description: 'Starts Chromium or npm. `npm run test:fast` leaves it out.',
+            },
+          ],
           // A test that needs an engine fails here, whatever the machine has.
           env: { DOCKER_HOST: 'tcp://127.0.0.1:1', DRILL_COMMAND: 'drill', CI: '' },
           pool: 'forks',

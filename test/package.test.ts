@@ -1,3 +1,4 @@
+/** @module-tag programs */
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';

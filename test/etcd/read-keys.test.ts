@@ -34,9 +34,9 @@ async function read(keys: readonly Buffer[], prefix = Buffer.alloc(0)) {
 }
 
 const named = (length: number, name: (index: number) => string): Buffer[] =>
-  Array.from({ length }, (_, index) => Buffer.from(name(index), 'latin1')).toSorted((a, b) =>
-    a.compare(b),
-  );
+  Array.from({ length }, (_, index) => name(index))
+    .toSorted()
+    .map((each) => Buffer.from(each, 'latin1'));
 
 const many = 500_000;
 const scattered = (index: number): string => ((index * 2_654_435_761) % 2 ** 32).toString(36);

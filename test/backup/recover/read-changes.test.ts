@@ -11,7 +11,7 @@ import {
   WatchRequestSchema,
   WatchResponseSchema,
 } from '../../../src/etcd/proto/etcd_pb.js';
-import { drill } from '../../fixtures/drill.ts';
+import { drill, drillHere } from '../../fixtures/drill.ts';
 import { answer, startFakeEtcd } from '../../fixtures/fake-etcd.ts';
 import { goldenSnapshot, temporaryFolder, written } from '../../fixtures/snapshots.ts';
 
@@ -103,7 +103,7 @@ test('the command that shows what can be written back writes nothing, even after
         : answer(RangeResponseSchema, { header }),
     () => [toBinary(WatchResponseSchema, deleted)],
   );
-  const { stdout } = await drill([
+  const { stdout } = await drillHere([
     'recover',
     '--prefix',
     '/',
@@ -193,7 +193,7 @@ test.for([
   );
   const from = written(folder.path, goldenSnapshot());
   const words = ['recover', '--prefix', '/', '--from', from, '--endpoints', etcd.address];
-  const { exitCode, stderr } = await drill(words);
+  const { exitCode, stderr } = await drillHere(words);
   expect([exitCode, stderr.includes('If it has a namespace')]).toEqual([0, warns]);
 });
 
@@ -214,6 +214,6 @@ test.for([
       : answer(RangeResponseSchema, { header: { revision: 1_000_000n }, kvs, count: 1n }),
   );
   const words = ['recover', '--prefix', '', '--from', from, '--endpoints', etcd.address];
-  const { exitCode, stderr } = await drill(words);
+  const { exitCode, stderr } = await drillHere(words);
   expect([exitCode, stderr.includes('seems to have a namespace')]).toEqual([code, code === 3]);
 });

@@ -1,3 +1,4 @@
+/** @module-tag programs */
 import {
   copyFileSync,
   mkdirSync,

@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { injectFault } from '../../../src/cluster/inject-fault.ts';
 import type { Member, MemberState } from '../../../src/cluster/member.ts';
 import { type HealableFault, StateNotRestored } from '../../../src/cluster/fault.ts';
@@ -56,8 +56,13 @@ test.each(['together', 'in-turn'] as const)(
 
 test('a kill is not over on a cluster that drill did not start, where somebody must look after it', async () => {
   const scripts = { start: 'start', stop: 'stop', kill: 'kill' };
-  await expect(killForGood({ scripts })).rejects.toMatchObject({ code: exitCode.notRemoved });
-}, 30_000); // it may take a while to start
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const ended = killForGood({ scripts }).catch((error: unknown) => error);
+  // It may take a while to start.
+  await vi.advanceTimersByTimeAsync(20_000);
+  expect(await ended).toMatchObject({ code: exitCode.notRemoved });
+});
 
 /** Why the revert is not verified, if etcd has exited after it. */
 async function afterExit(fault: (member: Member) => HealableFault, outOfMemory = false) {

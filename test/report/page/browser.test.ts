@@ -1,3 +1,4 @@
+/** @module-tag programs */
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { visible } from '../../../src/lib/format.ts';

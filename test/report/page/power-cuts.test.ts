@@ -1,3 +1,4 @@
+/** @module-tag programs */
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { conclude, type JsonObject, measurement } from '../../../src/assertions/assertion.ts';
