@@ -74,6 +74,11 @@ async function buildTypes(): Promise<void> {
     // Both are only part of types that are not exported.
     external: [/^node:/, 'dockerode', 'pino'],
     plugins: [dts({ dtsOnly: true, tsconfig: 'tsconfig.package.json' })],
+    // `npm ci` runs this build, so its output is the first thing that users see. No type of drill uses zod's translations.
+    checks: { bundlerTimings: false },
+    onLog: (level, log, print) => {
+      if (!log.message.includes('/zod/v4/locales/')) print(level, log);
+    },
     output: {
       dir: target,
       // Otherwise index.d.ts begins with thousands of lines of zod and others.
