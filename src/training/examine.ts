@@ -60,9 +60,14 @@ export async function examine(
   const second = await amidStalls(() => watch(patient, signal));
   if (second.some(({ ok }) => !ok)) return second;
   // Last, because the trials take processor time from the cluster.
-  const tried = patient.cluster.members.map((member) => tryNextStart(patient, member));
-  return [...second, ...judgeTrials(await Promise.all(tried))];
+  return [...second, ...judgeTrials(await tryNextStarts(patient))];
 }
+
+/** Without orders, because a database that keeps changing cannot be copied. */
+const tryNextStarts = (patient: Patient): Promise<TriedMember[]> =>
+  patient.traffic.whileQuiet(() =>
+    Promise.all(patient.cluster.members.map((member) => tryNextStart(patient, member))),
+  );
 
 async function tryNextStart(patient: Patient, member: Member): Promise<TriedMember> {
   const { engine, shell, toolbox } = patient;
