@@ -1,23 +1,16 @@
 import { dirname, resolve } from 'node:path';
-import { type ClusterFile, parseClusterFile, readTls } from '../cluster/external/cluster-file.ts';
+import { parseClusterFile, readClusterFile } from '../cluster/external/cluster-file.ts';
 import { findContainers } from '../cluster/external/find-containers.ts';
-import {
-  chooseEtcd,
-  clientFilesOf,
-  clientUrlsOf,
-  findHostEtcds,
-} from '../cluster/external/host-etcd.ts';
 import type { Place } from '../cluster/external/identify-members.ts';
 import { limitsOf } from '../cluster/external/limits.ts';
-import { addressOfHost, hostPattern, openHostShell } from '../cluster/external/ssh.ts';
+import { type Attendance, readAttendance } from '../cluster/external/read-attendance.ts';
 import type { SurveyedMember } from '../cluster/external/survey.ts';
 import { whyNotWrite } from '../cluster/external/warnings.ts';
 import { connectEngine } from '../docker/connect-engine.ts';
 import { fromHome } from '../docker/home-folder.ts';
-import type { EtcdTarget } from '../etcd/client.ts';
 import type { Login } from '../diagnosis/commands.ts';
+import { isDown } from '../diagnosis/down/explain-down.ts';
 import { askForAccess } from '../etcd/read-access.ts';
-import { firstToAnswer } from '../etcd/find-members.ts';
 import { faultKinds } from '../faults/registry.ts';
 import { quoted } from '../lib/advice.ts';
 import { DrillError } from '../lib/errors.ts';
@@ -25,14 +18,17 @@ import { readParameters } from '../lib/parameters.ts';
 import { amount, visible } from '../lib/format.ts';
 import { settled } from '../run/cells.ts';
 import { everyBuiltIn, loadScenarios } from '../run/load-scenarios.ts';
-import { type AccessFlags, accessFlags, readEndpoints, readTargets } from './access.ts';
+import { accessFlags, readEndpoints, readTargets } from './access.ts';
+import { filesGiven, findOnHosts, type Found } from './attach/find-on-hosts.ts';
+import { outageLines } from './attach/outage-lines.ts';
+import { tableOf } from './attach/table.ts';
 import { command } from './command.ts';
 import { loginOf } from './diagnose/login.ts';
 import { flag } from './flag.ts';
 import type { FlagValues } from './flags.ts';
 import { saveCluster, withPaths } from './save-cluster.ts';
 import { program, say } from './screen.ts';
-import { membersIn, surveyPlaces } from './shared-cluster.ts';
+import { surveyPlaces } from './shared-cluster.ts';
 
 const flags = {
   cluster: flag.argument('CLUSTER', 'compose:PROJECT, or a file that `--save` wrote'),
@@ -54,11 +50,18 @@ export default command({
   notes: [
     'It changes nothing. On hosts it finds systemd units, kubeadm, k3s and RKE2, with their certificates. It needs root there, or `sudo -n`.',
     'If a host runs several etcds, choose one by client port or unit: `--hosts etcd-1/2379,etcd-2/etcd-b`.',
+    'If members are down, it says why and what to do, and `--save` writes a file for `replace`, `rescue` and `restore`.',
     'With endpoints alone, drill can judge a cluster and take backups, but break nothing.',
   ],
-  exitCodes: { 0: 'The cluster was found', 3: 'It was not found, or is incomplete' },
+  exitCodes: {
+    0: 'The cluster was found, even if members are down',
+    3: 'It was not found, or is incomplete',
+  },
   run: async (given) => {
-    const { members, tls } = await find(given);
+    const { places, tls } = await find(given);
+    const attendance = await readAttendance(places);
+    if (attendance.silent.some(isDown)) return attachBroken(given, { places, tls }, attendance);
+    const members = await surveyPlaces(places, loginFor(given));
     const drills = await drillsFor(members);
     const obstacle = await whyNotWrite(members, loginFor(given));
     const { lacksRoot } = await askForAccess(members.map(({ target }) => target));
@@ -79,19 +82,27 @@ export default command({
   },
 });
 
+async function attachBroken(
+  given: Flags,
+  { places, tls }: Found,
+  attendance: Attendance,
+): Promise<void> {
+  const file = given.save ?? fileIn(given);
+  print(await outageLines(places, attendance, file ?? 'cluster.yaml'));
+  if (file === undefined)
+    print(['', 'For `--on`, first run this again with `--save cluster.yaml`.']);
+  if (given.save === undefined) return;
+  await saveCluster(given.save, places, tls);
+  print(['', `Saved to ${given.save}.`]);
+}
+
 const withoutRoot =
   'drill is not logged in with the role root, so it cannot take backups. Drills need write access to the prefix `drill/`, which was not checked.';
 
-function loginFor(given: Flags): Login {
-  const isFile = given.cluster !== undefined && !given.cluster.startsWith('compose:');
-  return loginOf({ ...given, ...(isFile && { on: given.cluster }) }, process.env);
-}
+const fileIn = ({ cluster }: Flags): string | undefined =>
+  cluster?.startsWith('compose:') ? undefined : cluster;
 
-/** The members, and where their certificates are. */
-interface Found {
-  readonly members: readonly SurveyedMember[];
-  readonly tls?: ClusterFile['tls'];
-}
+const loginFor = (given: Flags): Login => loginOf({ ...given, on: fileIn(given) }, process.env);
 
 async function find(given: Flags): Promise<Found> {
   const { cluster, label, hosts } = given;
@@ -106,24 +117,18 @@ async function find(given: Flags): Promise<Found> {
       'Name one cluster: `compose:PROJECT`, a cluster file, `--hosts HOST,…`, `--label KEY=VALUE` or `--endpoints HOST:PORT,…`.',
     );
   if (cluster !== undefined && project === undefined) return findInFile(cluster);
-  const found =
-    hosts === undefined
-      ? {
-          places:
-            endpoints === undefined
-              ? await findInContainers(given, label ?? `com.docker.compose.project=${project}`)
-              : (await readTargets(given, process.env)).map((target) => ({ target })),
-        }
-      : await findOnHosts(hosts.split(/[\s,]+/).filter(Boolean), given);
-  const { places, tls = filesGiven(given) }: Awaited<ReturnType<typeof findOnHosts>> = found;
-  const members = await surveyPlaces(places, loginFor(given));
-  return { members, ...(tls && { tls }) };
+  if (hosts !== undefined) return findOnHosts(hosts.split(/[\s,]+/).filter(Boolean), given);
+  const places =
+    endpoints === undefined
+      ? await findInContainers(given, label ?? `com.docker.compose.project=${project}`)
+      : (await readTargets(given, process.env)).map((target) => ({ target }));
+  return { places, tls: filesGiven(given) };
 }
 
 async function findInFile(path: string): Promise<Found> {
-  const members = await membersIn(path);
+  const places = await readClusterFile(path, process.env);
   const { tls } = parseClusterFile(path);
-  return { members, tls: tls && withPaths(tls, (file) => resolve(dirname(path), fromHome(file))) };
+  return { places, tls: tls && withPaths(tls, (file) => resolve(dirname(path), fromHome(file))) };
 }
 
 async function findInContainers(given: Flags, label: string): Promise<Place[]> {
@@ -138,54 +143,6 @@ async function findInContainers(given: Flags, label: string): Promise<Place[]> {
   );
 }
 
-/** Uses the certificates of the first host, unless others are given. */
-async function findOnHosts(
-  hosts: readonly string[],
-  given: Flags,
-): Promise<{ places: Place[]; tls?: ClusterFile['tls'] }> {
-  const found = await Promise.all(
-    hosts.map(async (text) => {
-      const [host = '', which] = text.replace('ssh://', '').split('/');
-      if (!hostPattern.test(host))
-        throw new DrillError(
-          `\`--hosts ${text}\`: expected names for \`ssh\`, separated by commas.`,
-        );
-      const name = text.startsWith('ssh://') ? `ssh://${host}` : host;
-      await using session = await openHostShell(name);
-      const etcd = chooseEtcd(await findHostEtcds(session, name), name, which);
-      const urls = clientUrlsOf(etcd, await addressOfHost(name));
-      return { host: name, urls, files: clientFilesOf(etcd) };
-    }),
-  );
-  const [first] = found;
-  const isSecured = found.some(({ urls }) => urls.some((url) => url.startsWith('https:')));
-  const own = filesGiven(given);
-  const tls = own ?? (isSecured && first ? { host: first.host, ...first.files } : undefined);
-  const access = tls && !own ? await readTls(tls) : undefined;
-  const places = await Promise.all(
-    found.map(async ({ host, urls }): Promise<Place> => {
-      const targets = urls
-        .flatMap((url) => readEndpoints(url, given, process.env))
-        .map((target) => ({ ...target, ...(access && target.tls && { tls: access }) }));
-      return { target: await reach(host, targets), host };
-    }),
-  );
-  return { places, ...(tls && { tls }) };
-}
-
-function reach(host: string, targets: readonly EtcdTarget[]): Promise<EtcdTarget> {
-  if (targets.length > 0) return firstToAnswer(targets);
-  throw new DrillError(
-    `The etcd on ${host} listens only on loopback. Forward its client port, for example with \`ssh -N -L 2379:127.0.0.1:2379 ${host}\`, and write a cluster file with \`endpoint: 127.0.0.1:2379\` and \`host: ${host}\` for this member.`,
-  );
-}
-
-function filesGiven({ cacert: ca, cert, key }: AccessFlags): ClusterFile['tls'] {
-  return (ca ?? cert)
-    ? { ...(ca && { ca }), ...(cert && { cert }), ...(key && { key }) }
-    : undefined;
-}
-
 function describe(members: readonly SurveyedMember[]): string[] {
   const [first] = members;
   const rows = members.map((member) => [
@@ -194,13 +151,10 @@ function describe(members: readonly SurveyedMember[]): string[] {
     `etcd ${member.status.version}`,
     member.runsAs,
   ]);
-  const widths = [0, 1, 2].map((column) =>
-    Math.max(...rows.map((row) => row[column]?.length ?? 0)),
-  );
   return [
     `Cluster ${first?.status.clusterId} with ${amount(members.length, 'member')}`,
     '',
-    ...rows.map((row) => `  ${row.map((cell, at) => cell.padEnd(widths[at] ?? 0)).join('  ')}`),
+    ...tableOf(rows),
     ...members.flatMap(({ notice }) => (notice === undefined ? [] : ['', notice])),
   ];
 }

@@ -1,13 +1,16 @@
+import { readClusterFile } from '../cluster/external/cluster-file.ts';
 import { machinesIn } from '../cluster/external/machines.ts';
-import { BrokenCluster, ifBroken } from '../etcd/broken-cluster.ts';
-import { type Diagnosis, diagnose, diagnoseBroken } from '../diagnosis/diagnose.ts';
+import { hasLeader, readAttendance } from '../cluster/external/read-attendance.ts';
+import { ifBroken } from '../etcd/broken-cluster.ts';
+import type { EtcdTarget } from '../etcd/client.ts';
+import { type Diagnosis, diagnose, diagnoseBroken, diagnoseOutage } from '../diagnosis/diagnose.ts';
 import { silent, unreadMachines } from '../diagnosis/members.ts';
 import { readCluster } from '../diagnosis/read-cluster.ts';
 import { readPrefixes } from '../diagnosis/read-prefixes.ts';
 import type { ClusterState } from '../diagnosis/state.ts';
 import { readDowngrade } from '../diagnosis/upgrade/read-downgrade.ts';
 import { readV2Keys } from '../diagnosis/upgrade/read-v2-keys.ts';
-import { type ExitCode, exitCode } from '../lib/errors.ts';
+import { DrillError, type ExitCode, exitCode } from '../lib/errors.ts';
 import { nameList } from '../lib/listed.ts';
 import { visible } from '../lib/format.ts';
 import { accessFlags, on, readTargets } from './access.ts';
@@ -48,7 +51,7 @@ export default command({
   flags,
   examples: {
     'diagnose --endpoints 10.0.0.1:2379': 'Ask what is wrong with a cluster, and what to do',
-    'diagnose --on staging.yaml --verbose': 'Also look at flags and limits on its hosts',
+    'diagnose --on staging.yaml --verbose': 'Also read flags, limits, and why members are down',
     'diagnose --endpoints 10.0.0.1:2379 --save state.json': 'Save what somebody else should judge',
   },
   notes: [
@@ -61,15 +64,13 @@ export default command({
     3: 'The cluster could not be read',
   },
   run: async (given) => {
-    const state =
-      given.from === undefined ? await read(given).catch(ifBroken) : readSavedState(given.from);
-    if (state instanceof BrokenCluster) {
+    const state = given.from === undefined ? await examine(given) : readSavedState(given.from);
+    if ('findings' in state) {
       if (given.save !== undefined)
         warnings.write(
           `drill: Warning: ${given.save} was not written: too little could be read.\n`,
         );
-      const diagnosis = diagnoseBroken(state);
-      return report(diagnosis, brokenText(diagnosis), given);
+      return report(state, brokenText(state), given);
     }
     if (given.save !== undefined) saveState(given.save, state);
     const diagnosis = diagnose(state);
@@ -88,8 +89,26 @@ function report(diagnosis: Diagnosis, lines: readonly string[], given: Flags): E
   return isBroken ? exitCode.violated : exitCode.held;
 }
 
-async function read(given: Flags): Promise<ClusterState> {
+/** The state of the cluster, or a diagnosis if it is too broken to be read. */
+async function examine(given: Flags): Promise<ClusterState | Diagnosis> {
   const named = await readTargets(given, process.env);
+  const { on: clusterFile } = given;
+  const places = clusterFile === undefined ? [] : await readClusterFile(clusterFile, process.env);
+  const attendance = readAttendance(places);
+  const [state] = await Promise.allSettled([read(named, given), attendance]);
+  const { silent: silentMembers } = await attendance;
+  if (state.status === 'fulfilled')
+    return { ...state.value, ...(silentMembers.length > 0 && { silentMembers }) };
+  const error: unknown = state.reason;
+  const hasEnded = silentMembers.some(({ machine }) => machine.value?.exit);
+  if (clusterFile === undefined || !hasEnded || !(error instanceof DrillError))
+    return diagnoseBroken(ifBroken(error));
+  const hasQuorum = hasLeader(await attendance);
+  if (hasQuorum) warnings.write(`drill: Warning: ${error.message}\n`);
+  return diagnoseOutage({ clusterFile, size: places.length, silent: silentMembers, hasQuorum });
+}
+
+async function read(named: readonly EtcdTarget[], given: Flags): Promise<ClusterState> {
   const beganMs = Date.now();
   if (!given.quick && process.stderr.isTTY)
     warnings.write(`Watching the cluster for ${watchMs / 1000} s …\n`);

@@ -1,5 +1,6 @@
 import { sentenceCase } from '../lib/format.ts';
 import type { BrokenCluster } from '../etcd/broken-cluster.ts';
+import { explainOutage, type Outage } from './down/explain-down.ts';
 import { type Gap, type Problem, remedyText } from './rule.ts';
 import { rules } from './rules.ts';
 import type { ClusterState } from './state.ts';
@@ -49,11 +50,17 @@ export function diagnose(state: ClusterState, names = ruleNames): Diagnosis {
 }
 
 /** No rule has a state to judge. */
-export function diagnoseBroken({ why, remedy }: BrokenCluster): Diagnosis {
+export const diagnoseBroken = ({ why, remedy }: BrokenCluster): Diagnosis =>
+  onlyProblems([{ code: 'broken-cluster', severity: 'failure', why, remedy }]);
+
+/** The same if hosts or containers tell why members are down. */
+export const diagnoseOutage = (outage: Outage): Diagnosis => onlyProblems(explainOutage(outage));
+
+function onlyProblems(problems: readonly Problem[]): Diagnosis {
   const rule = 'unhealthy-member';
   const code = 'broken-cluster';
   return {
-    findings: [{ rule, code, severity: 'failure', why, remedy }],
+    findings: problems.map((problem) => ({ rule, ...problem })),
     passed: [],
     unseen: ruleNames
       .filter((each) => each !== rule)

@@ -1,4 +1,5 @@
 import { quorum } from '../facts/quorum.ts';
+import { sentenceCase } from '../lib/format.ts';
 import { nameList } from '../lib/listed.ts';
 import {
   certificateRemedy,
@@ -11,6 +12,7 @@ import { mayHaveData, neverJoined } from '../etcd/find-members.ts';
 import { certificateOf, hasExpired, issueAnew, issueForBoth } from './certificates.ts';
 import { drillCommand, etcdctl } from './commands.ts';
 import { distributionOf } from './distribution.ts';
+import { explainDown } from './down/explain-down.ts';
 import { healthy, isLeader, isVoter, linkTo, listedAs } from './members.ts';
 import { isAnswer } from './outages.ts';
 import { replacement } from './replacement.ts';
@@ -26,6 +28,7 @@ type Cause = (state: ClusterState, member: MemberState, error: string) => Explan
 /** The first cause that fits a member that is not healthy. */
 export function explainUnhealthy(state: ClusterState, member: MemberState, error: string): Problem {
   const causes = [
+    ended,
     refusedByPeers,
     refusingLogins,
     expiredElsewhere,
@@ -44,6 +47,17 @@ export function explainUnhealthy(state: ClusterState, member: MemberState, error
     ...(explanation ?? down(state, member, error)),
   };
 }
+
+/** Its host or container shows that etcd has exited. */
+const ended: Cause = (state, member) => {
+  const { name, endpoint, status } = member;
+  const found = state.silentMembers?.find(
+    (each) => each.name === name || endpoint.endsWith(`//${each.address}`),
+  );
+  if (status.value || found?.machine.value?.exit === undefined) return undefined;
+  const { how, commands } = replacement(state, member);
+  return explainDown(found, { remedy: sentenceCase(how), commands });
+};
 
 const refusedByPeers: Cause = (state, member) => {
   const { name } = member;

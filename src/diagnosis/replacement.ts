@@ -4,6 +4,7 @@ import { hasFlaw } from '../etcd/releases/releases.ts';
 import { startAdded } from '../etcd/start-added.ts';
 import { etcdctl, takingCommands } from './commands.ts';
 import { distributionOf } from './distribution.ts';
+import { replaceCommand } from './down/explain-down.ts';
 import { isShared, startWithAll } from '../etcd/initial-cluster.ts';
 import { answering, isLeader, isVoter, linkTo, listedAs, voterCount } from './members.ts';
 import { differs, mostAgreeing } from './most-agreeing.ts';
@@ -28,6 +29,10 @@ export function replacement(
   const at = takingCommands({ members: others }).slice(0, 1);
   const remove = info ? [etcdctl(state, ['member', 'remove', info.id], at)] : [];
   const first = repairOthersFirst(state, member);
+  const file = fileForReplace(state);
+  // `drill replace` ends with a voter.
+  if (file !== undefined && isVoter(member))
+    return { how: `replace it${first}`, commands: [replaceCommand(member.name, file)] };
   const distribution = distributionOf(state);
   // They add the member themselves, and fail if it is there already.
   if (distribution)
@@ -42,6 +47,19 @@ export function replacement(
     how: `remove it from the cluster, add it again, and start it ${start}${first}`,
     commands: info ? [...remove, etcdctl(state, addAgain(info), at)] : [],
   };
+}
+
+/** The cluster file, if `drill replace` can use it. k3s, RKE2, k0s and OpenShift add members themselves. */
+export function fileForReplace(state: ClusterState): string | undefined {
+  const { members, listed, lacksRoot, clusterFile } = state;
+  const machines = members.flatMap(({ machine }) => machine.value ?? []);
+  const isUnfit =
+    lacksRoot ||
+    machines.length === 0 ||
+    distributionOf(state)?.bundle !== undefined ||
+    machines.some(({ joins, hasNoVolume }) => joins !== undefined || hasNoVolume) ||
+    listed.some((each) => each.name !== '' && isShared(each, listed));
+  return isUnfit ? undefined : clusterFile;
 }
 
 function whyNotYet(state: ClusterState, member: MemberState, isSettled: boolean) {

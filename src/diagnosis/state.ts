@@ -9,6 +9,7 @@ import {
   memberState,
   type status,
 } from './state/member.ts';
+import { silentMember } from './state/silent-member.ts';
 import type { activity, probe } from './state/watch.ts';
 
 const unknown = z.literal('unknown');
@@ -136,6 +137,8 @@ export const clusterState = z.object({
   alarms: z.array(alarm).readonly(),
   /** Whether `--on` names hosts or containers. */
   namesMachines: z.boolean(),
+  /** Those of its hosts and containers that do not answer. */
+  silentMembers: z.array(silentMember).readonly().optional(),
   watch: seen(watch),
   /** None without TLS. */
   certificates: seen(z.array(certificate).readonly()),

@@ -152,14 +152,6 @@ export async function memberAt(target: EtcdTarget): Promise<string> {
   throw explainSilence([asked], 'A member does not answer');
 }
 
-/** The first address at which a member answers. */
-export async function firstToAnswer(targets: readonly EtcdTarget[]): Promise<EtcdTarget> {
-  const asked = await Promise.all(targets.map(askStatus));
-  const answer = asked.find(isAnswer);
-  if (answer) return answer.target;
-  throw explainSilence(asked.filter(isSilence));
-}
-
 /** It counts for the quorum, unless it is a learner. */
 export const neverStarted = ({
   name,

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { EtcdTarget } from '../../src/etcd/client.ts';
-import { findMembers, firstToAnswer } from '../../src/etcd/find-members.ts';
+import { findMembers, memberAt } from '../../src/etcd/find-members.ts';
 import {
   AuthenticateResponseSchema,
   MemberListResponseSchema,
@@ -291,16 +291,9 @@ test('logs in for the status if a member demands it', async () => {
   });
   const credentials = { user: 'root', password: () => 'secret' };
   const target = { ...targetOf(etcd.address), credentials };
-  expect(await firstToAnswer([target])).toEqual(target);
+  expect(await memberAt(target)).toBe('1');
   isLoggedIn = false;
-  await expect(firstToAnswer([targetOf(etcd.address)])).rejects.toThrow('Log in as root');
-});
-
-test('chooses the address that answers', async () => {
-  await using cluster = await startCluster([{ id: 1 }]);
-  const silent = targetOf('127.0.0.1:1');
-  expect(await firstToAnswer([silent, cluster.at(1)])).toEqual(cluster.at(1));
-  await expect(firstToAnswer([silent])).rejects.toThrow('No member answers: 127.0.0.1:1 (');
+  await expect(memberAt(targetOf(etcd.address))).rejects.toThrow('Log in as root');
 });
 
 test('tells copies of a member from one member with two addresses', async () => {

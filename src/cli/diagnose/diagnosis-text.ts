@@ -1,5 +1,6 @@
 import { type Diagnosis, type Finding, speedRules } from '../../diagnosis/diagnose.ts';
 import { answering } from '../../diagnosis/members.ts';
+import type { Problem } from '../../diagnosis/rule.ts';
 import type { ClusterState } from '../../diagnosis/state.ts';
 import { listed } from '../../lib/listed.ts';
 import { amount, sentenceCase } from '../../lib/format.ts';
@@ -49,7 +50,9 @@ export function diagnosisText(
 
 /** The same for a cluster that is too broken to be read. */
 export const brokenText = ({ findings }: Diagnosis): string[] => [
-  ...findings.flatMap((finding) => findingLines(finding, [])),
+  ...findings.flatMap((finding) =>
+    findingLines(finding, finding.member ? [{ name: finding.member }] : []),
+  ),
   '',
   'Nothing else was checked.',
 ];
@@ -72,9 +75,9 @@ function summary({ findings, passed, unseen }: Diagnosis, isVerbose: boolean): s
   return `${parts.join(', ')}.${isVerbose ? '' : ' Details: `--verbose`'}`;
 }
 
-function findingLines(
-  { severity, why, remedy, commands = [] }: Finding,
-  members: ClusterState['members'],
+export function findingLines(
+  { severity, why, remedy, commands = [] }: Problem,
+  members: readonly { readonly name: string }[],
 ): string[] {
   return [
     ...marked(severity === 'failure' ? '✗' : '!', sentenceCase(why, members)),

@@ -232,7 +232,10 @@ export const editedIdentity = (name: string, place: string): string =>
   `No etcd of ${place} has the name and URLs of the member ${name}, and a configuration file there has changed since its start. Correct that file before a restart, or else the cluster file.`;
 
 /** The URLs at which other machines may reach its client port, the most likely first. `address` is that of the host. */
-export function clientUrlsOf({ invocation }: HostEtcd, address: string): string[] {
+export function clientUrlsOf(
+  { invocation }: Pick<HostEtcd, 'invocation'>,
+  address: string,
+): string[] {
   const announced = urlsIn(invocation, 'advertise-client-urls');
   const listening = urlsIn(invocation, 'listen-client-urls');
   const isHere = isLoopback(`${hostIn(address)}:0`);
@@ -246,7 +249,7 @@ export function clientUrlsOf({ invocation }: HostEtcd, address: string): string[
 const isOwnUrl = (url: string): boolean => isOwnAddress(endpointOf(url, 'http').address);
 
 /** Files of the host that clients can use, if it demands certificates. */
-export function clientFilesOf({ invocation, cwd = '/' }: HostEtcd) {
+export function clientFilesOf({ invocation, cwd = '/' }: Pick<HostEtcd, 'invocation' | 'cwd'>) {
   const read = (name: string): string | undefined => {
     const path = settingOf(invocation, name);
     return path && (posix.isAbsolute(path) ? path : posix.join(cwd, path));

@@ -27,10 +27,8 @@ export function exitOfUnit(lines: readonly string[]): string {
   if (end === undefined) return fatal ?? 'no log';
   // A shell, or `ExecStart=-…`, makes a success of any exit.
   if (failure === undefined && has(revived) && !has(signalled)) return fatal ?? end;
-  const [, how = 'exited', status = 0] = failed.exec(end) ?? [];
-  const code = Number(status) + (how === 'exited' ? 0 : 128);
   const said = has(starved) ? outOfMemory : (fatal ?? end);
-  return `exit code ${code}: ${said}`;
+  return `exit code ${exitCodeIn(end)}: ${said}`;
 }
 
 /**
@@ -43,6 +41,29 @@ export function crashAfterStart(lines: readonly string[], isDirect = false): str
   if (isDirect && !after.some(isEnd)) return undefined;
   const hasCrashed = after.some((line) => isFatal(line) || isError(line)) || wasRevived(lines);
   return hasCrashed ? exitOfUnit(after) : undefined;
+}
+
+/** What etcd printed after the last start in the journal of its unit, and how it ended. */
+export function lastStartOfUnit(journal: readonly string[]) {
+  // A unit of the type `notify` logs `Starting`, and `Started` once etcd is ready.
+  const starting = journal.findLastIndex((line) => line.startsWith('Starting '));
+  const start = starting < 0 ? journal.findLastIndex((line) => started.test(line)) : starting;
+  const lines = journal.slice(start + 1);
+  const end = lines.findLast((line) => failed.test(line)) ?? lines.find(isEnd);
+  return {
+    lines: lines.filter((line) => !ofSystemd.test(line)),
+    code: end === undefined ? undefined : exitCodeIn(end),
+    isOutOfMemory: lines.some((line) => starved.test(line)),
+  };
+}
+
+/** Unless it could not run the program. */
+const ofSystemd =
+  /^(?:\S+\.service: (?!Failed (?:to|at) )|Started |Stopp(?:ing|ed) |Failed to start )/;
+
+function exitCodeIn(end: string): number {
+  const [, how = 'exited', status = 0] = failed.exec(end) ?? [];
+  return Number(status) + (how === 'exited' ? 0 : 128);
 }
 
 const isEnd = (line: string): boolean => failed.test(line) || stopped.test(line);

@@ -1,7 +1,9 @@
 import { startAdded } from '../../etcd/start-added.ts';
 import { etcdctl } from '../commands.ts';
 import { distributionOf } from '../distribution.ts';
+import { explainDown, replaceCommand } from '../down/explain-down.ts';
 import { answering } from '../members.ts';
+import { fileForReplace } from '../replacement.ts';
 import { defineRule, type Problem } from '../rule.ts';
 import type { ClusterState } from '../state.ts';
 
@@ -20,6 +22,19 @@ export const stranger = defineRule({
 });
 
 function removed(state: ClusterState, address: string): Problem {
+  const silent = state.silentMembers?.find((each) => each.address === address);
+  const file = fileForReplace(state);
+  if (silent?.machine.value && file !== undefined) {
+    const { name } = silent;
+    return {
+      code: 'removed',
+      severity: 'warning',
+      member: name,
+      why: `${name} is not in the member list. ${explainDown(silent, { remedy: '' }).why}`,
+      remedy: `If it was removed for good, also remove it from ${file} and from all clients. Otherwise add it again, which keeps its old data aside`,
+      commands: [replaceCommand(name, file)],
+    };
+  }
   const distribution = distributionOf(state);
   // A new voter would cost a single one its quorum. 3.3 has no learners.
   const learns = answering(state).every(({ version }) => !version.startsWith('3.3.'));

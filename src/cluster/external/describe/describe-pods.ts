@@ -11,6 +11,9 @@ import { describeSettings, type MemberDescription } from './description.ts';
 import type { EtcdProcess } from './read-processes.ts';
 import { withHostFile } from './with-host-file.ts';
 
+/** The temporary pod with which `drill replace` lets a member join. */
+export const joinManifest = 'drill-join.yaml';
+
 /** RKE2 writes its manifest anew at every start. */
 const printManifests = `${podFolders}
 pod_folders | sort -u | grep -v /rancher/ | while read -r folder; do
@@ -49,7 +52,9 @@ export async function describePods(
   host: string,
   processes: readonly EtcdProcess[],
 ): Promise<MemberDescription[]> {
-  const files = (await run(printManifests)).split('\n').filter(Boolean);
+  const files = (await run(printManifests))
+    .split('\n')
+    .filter((file) => file && posix.basename(file) !== joinManifest);
   // While both exist, the manifest that drill has moved aside is the user's.
   const own = files.filter((file) => !files.includes(file.replace(/[^/]*$/, `${aside}$&`)));
   const found = await Promise.all(own.map((file) => describePod(file, processes, { run, host })));

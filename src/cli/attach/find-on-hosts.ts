@@ -1,0 +1,118 @@
+import { type ClusterFile, readTls } from '../../cluster/external/cluster-file.ts';
+import {
+  chooseMember,
+  describeHostMembers,
+} from '../../cluster/external/describe/describe-member.ts';
+import {
+  chooseEtcd,
+  clientFilesOf,
+  clientUrlsOf,
+  findHostEtcds,
+} from '../../cluster/external/host-etcd.ts';
+import type { HostEtcd } from '../../cluster/external/host-process.ts';
+import type { Place } from '../../cluster/external/identify-members.ts';
+import { addressOfHost, hostPattern, openHostShell } from '../../cluster/external/ssh.ts';
+import type { Session } from '../../cluster/session.ts';
+import type { EtcdTarget } from '../../etcd/client.ts';
+import { askStatus, isAnswer, isSilence } from '../../etcd/locate-member.ts';
+import { withFlags } from '../../etcd/settings.ts';
+import { DrillError, messageOf } from '../../lib/errors.ts';
+import { hostIn } from '../../lib/own-address.ts';
+import { type AccessFlags, readEndpoints } from '../access.ts';
+
+/** Where the members are, and their certificates. */
+export interface Found {
+  readonly places: readonly Place[];
+  readonly tls?: ClusterFile['tls'];
+}
+
+interface OnHost {
+  readonly host: string;
+  readonly urls: readonly string[];
+  readonly files: ReturnType<typeof clientFilesOf>;
+}
+
+/** Finds the member on each host, whether or not it runs. Uses the certificates of the first, unless others are given. */
+export async function findOnHosts(hosts: readonly string[], given: AccessFlags): Promise<Found> {
+  const read = await Promise.all(hosts.map(readHost));
+  const first = read.find((each) => 'urls' in each);
+  if (first === undefined)
+    throw read.find((each) => 'error' in each)?.error ?? new DrillError('`--hosts` names no host.');
+  const found = await Promise.all(read.map((each) => ('urls' in each ? each : like(first, each))));
+  const isSecured = found.some(({ urls }) => urls.some((url) => url.startsWith('https:')));
+  const own = filesGiven(given);
+  const tls = own ?? (isSecured ? { host: first.host, ...first.files } : undefined);
+  const access = tls && !own ? await readTls(tls) : undefined;
+  const places = await Promise.all(
+    found.map(async ({ host, urls }): Promise<Place> => {
+      const targets = urls
+        .flatMap((url) => readEndpoints(url, given, process.env))
+        .map((target) => ({ ...target, ...(access && target.tls && { tls: access }) }));
+      return { target: await likeliest(host, targets), host };
+    }),
+  );
+  return { places, ...(tls && { tls }) };
+}
+
+async function readHost(text: string): Promise<OnHost | { host: string; error: DrillError }> {
+  const [name = '', which] = text.replace('ssh://', '').split('/');
+  if (!hostPattern.test(name))
+    throw new DrillError(`\`--hosts ${text}\`: expected names for \`ssh\`, separated by commas.`);
+  const host = text.startsWith('ssh://') ? `ssh://${name}` : name;
+  const opened = await openHostShell(host).catch(ifForUser);
+  if (opened instanceof DrillError) return { host, error: opened };
+  await using session = opened;
+  const { files, ...etcd } = await etcdOn(session, host, which);
+  return { host, urls: clientUrlsOf(etcd, await addressOfHost(host)), files };
+}
+
+async function etcdOn(
+  session: Session,
+  host: string,
+  which: string | undefined,
+): Promise<Pick<HostEtcd, 'invocation'> & Pick<OnHost, 'files'>> {
+  const running = await findHostEtcds(session, host)
+    .then((found) => chooseEtcd(found, host, which))
+    .catch(ifForUser);
+  if (!(running instanceof DrillError))
+    return { invocation: running.invocation, files: clientFilesOf(running) };
+  const installed = await describeHostMembers(session, host);
+  if (installed.length === 0) throw running;
+  const { invocation, tls } = chooseMember(installed, host, which);
+  const paths = withFlags(Object.entries(tls).map(([name, path]) => `--${name}=${path}`));
+  return { invocation, files: clientFilesOf({ invocation: paths }) };
+}
+
+function ifForUser(error: unknown): DrillError {
+  if (error instanceof DrillError) return error;
+  throw error;
+}
+
+/** The member on a host that is down probably has the scheme and the port of another one. */
+async function like({ urls, files }: OnHost, { host }: { host: string }): Promise<OnHost> {
+  const address = hostIn(await addressOfHost(host));
+  return {
+    host,
+    files,
+    urls: urls.slice(0, 1).map((url) => url.replace(/\/\/.*:/, `//${address}:`)),
+  };
+}
+
+/** The first address that answers, or else one that leads to a machine. */
+async function likeliest(host: string, targets: readonly EtcdTarget[]): Promise<EtcdTarget> {
+  const asked = await Promise.all(targets.map(askStatus));
+  const refused = asked
+    .filter(isSilence)
+    .find(({ error }) => /ECONNREFUSED/.test(messageOf(error)));
+  const best = asked.find(isAnswer) ?? refused ?? asked[0];
+  if (best) return best.target;
+  throw new DrillError(
+    `The etcd on ${host} listens only on loopback. Forward its client port, for example with \`ssh -N -L 2379:127.0.0.1:2379 ${host}\`, and write a cluster file with \`endpoint: 127.0.0.1:2379\` and \`host: ${host}\` for this member.`,
+  );
+}
+
+export function filesGiven({ cacert: ca, cert, key }: AccessFlags): ClusterFile['tls'] {
+  return (ca ?? cert)
+    ? { ...(ca && { ca }), ...(cert && { cert }), ...(key && { key }) }
+    : undefined;
+}

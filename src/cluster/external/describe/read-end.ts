@@ -1,0 +1,121 @@
+import { text } from 'node:stream/consumers';
+import { PassThrough } from 'node:stream';
+import { finished } from 'node:stream/promises';
+import { connectEngine } from '../../../docker/connect-engine.ts';
+import { docker, isGone } from '../../../docker/docker-errors.ts';
+import { namesCause } from '../../../diagnosis/down/exit-causes.ts';
+import type { Exit, SilentMachine } from '../../../diagnosis/state/silent-member.ts';
+import { quoted } from '../../../lib/advice.ts';
+import { inUsualFormat, parseLogLine, signalled } from '../../parse-log.ts';
+import type { Session } from '../../session.ts';
+import { containerOf } from '../host-service.ts';
+import { readPodLog } from '../pod-log.ts';
+import { lastStartOfUnit } from '../unit-exit.ts';
+import { withoutRequests } from '../without-requests.ts';
+import type { Container, MemberDescription, StaticPod, Unit } from './description.ts';
+
+/** What the last start of a member printed, and how it ended. */
+export interface LastStart extends Omit<Exit, 'line'> {
+  readonly lines: readonly string[];
+}
+
+type Traces = LastStart & Pick<SilentMachine, 'hasData' | 'start' | 'showLog'>;
+
+/** Go prints the stack of every goroutine after some errors. */
+const lastLines = 3000;
+
+/** What a member has left behind: its data, and the end of its last start. `shell` is that of its host. */
+export async function readEnd(
+  member: MemberDescription,
+  shell: Session | undefined,
+): Promise<Omit<SilentMachine, 'runsAs' | 'dataFolder'>> {
+  const { hasData, start, showLog, ...last } = await tracesOf(member, shell);
+  return { hasData, start, showLog, ...(!member.isRunning && { exit: exitIn(last) }) };
+}
+
+async function tracesOf(member: MemberDescription, shell: Session | undefined): Promise<Traces> {
+  const { runner, logFolder } = member;
+  if (runner.kind === 'container') return ofContainer(runner, logFolder);
+  if (shell === undefined) throw new Error(`There is no connection to ${runner.host}`);
+  const hasData = (await shell.run(`ls ${quoted(logFolder)}/*.wal`)).code === 0;
+  const traces = runner.kind === 'unit' ? ofUnit(runner, shell) : ofPod(runner, member, shell);
+  return { ...(await traces), hasData };
+}
+
+async function ofUnit({ host, unit }: Unit, shell: Session) {
+  const journal = await shell.must(
+    `journalctl -q -o cat -n ${lastLines} -u ${quoted(unit)}`,
+    60_000,
+  );
+  return {
+    ...lastStartOfUnit(journal.split('\n')),
+    start: onHost(host, `systemctl restart --no-block ${quoted(unit)}`),
+    showLog: onHost(host, `journalctl -n 100 -u ${quoted(unit)}`),
+  };
+}
+
+async function ofPod(pod: StaticPod, { invocation }: MemberDescription, shell: Session) {
+  const container = containerOf(pod.text, invocation.command);
+  const { lines = [], exitCode: code } = container ? await readPodLog(shell, container) : {};
+  const logs = `/var/log/pods/*_${container?.pod ?? 'etcd'}-*/*/*.log`;
+  return {
+    lines,
+    code,
+    // It also ends the delay before the next attempt.
+    start: onHost(pod.host, 'systemctl restart kubelet'),
+    showLog: onHost(pod.host, `sh -c ${quoted(`tail -n 50 ${logs}`)}`),
+  };
+}
+
+function onHost(host: string, command: string): string {
+  const sudo = `sudo ${command}`;
+  return `ssh ${quoted(host)} ${sudo.includes("'") ? `"${sudo.replaceAll(/["$`\\]/g, '\\$&')}"` : sudo}`;
+}
+
+async function ofContainer({ container: name }: Container, logFolder: string): Promise<Traces> {
+  const engine = await connectEngine({ env: process.env });
+  const container = engine.docker.getContainer(name);
+  return docker(engine, `read the log of ${name}`, async () => {
+    const { State, Config } = await container.inspect();
+    const since = Math.max(0, Date.parse(State.StartedAt) / 1000);
+    const until = Date.now() / 1000;
+    // As a stream: the client parses a complete response that looks like JSON.
+    const options = { stdout: true, stderr: true, tail: lastLines, since, until };
+    const stream = await container.logs({ ...options, follow: true });
+    const output = new PassThrough();
+    if (Config.Tty) stream.pipe(output, { end: false });
+    else container.modem.demuxStream(stream, output, output);
+    const [log] = await Promise.all([text(output), finished(stream).finally(() => output.end())]);
+    const hasData = await container.infoArchive({ path: logFolder }).then(
+      () => true,
+      (error: unknown) => (isGone(error) ? false : Promise.reject(error)),
+    );
+    return {
+      // The engine's own error, if it could not start the container.
+      lines: [...log.split(/\r?\n/), State.Error],
+      code: State.ExitCode,
+      isOutOfMemory: State.OOMKilled,
+      hasData,
+      start: `docker start ${quoted(name)}`,
+      showLog: `docker logs --tail 100 ${quoted(name)}`,
+    };
+  });
+}
+
+const longestLine = 300;
+
+/** Picks the line that says why etcd ended. */
+export function exitIn({ lines, ...end }: LastStart): Exit {
+  const parsed = lines
+    .filter((line) => line.trim() !== '')
+    .map((line) => parseLogLine(withoutRequests(inUsualFormat(line))));
+  const messages = parsed.map(({ message }) => message);
+  const fatal = parsed.find(({ level }) => level === 'fatal')?.message;
+  const wasStopped =
+    end.code === 137 || end.code === 143 || messages.some((each) => signalled.test(each));
+  // A removed member exits with 0.
+  const named = wasStopped ? undefined : messages.findLast(namesCause);
+  const last = wasStopped || !end.code ? undefined : messages.at(-1);
+  const line = (fatal ?? named ?? last)?.slice(0, longestLine);
+  return { ...end, ...(line !== undefined && { line }) };
+}

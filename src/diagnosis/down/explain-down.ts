@@ -1,0 +1,108 @@
+import { quorum } from '../../facts/quorum.ts';
+import { quoted } from '../../lib/advice.ts';
+import { nameList } from '../../lib/listed.ts';
+import type { Problem } from '../rule.ts';
+import type { Exit, SilentMember } from '../state/silent-member.ts';
+import { causeOf } from './exit-causes.ts';
+
+/** A cluster in a cluster file, some of whose members do not answer. */
+export interface Outage {
+  readonly clusterFile: string;
+  /** How many members the file has. */
+  readonly size: number;
+  readonly silent: readonly SilentMember[];
+  readonly hasQuorum: boolean;
+}
+
+/** Its process has ended, or its host cannot be read. */
+export const isDown = ({ machine }: SilentMember): boolean =>
+  machine.value === undefined || machine.value.exit !== undefined;
+
+/** A problem for each member that does not answer, and one for the cluster if it has no quorum. */
+export function explainOutage(outage: Outage): Problem[] {
+  const { clusterFile, silent, hasQuorum } = outage;
+  const replace = ({ name }: SilentMember): Advice =>
+    hasQuorum
+      ? { remedy: 'Replace it', commands: [replaceCommand(name, clusterFile)] }
+      : { remedy: 'It cannot be replaced without a quorum' };
+  const members = silent.map((member) => explainDown(member, replace(member)));
+  return hasQuorum ? members : [...members, lostQuorum(outage)];
+}
+
+export const replaceCommand = (name: string, clusterFile: string): string =>
+  `drill replace ${quoted(name)} --on ${quoted(clusterFile)}`;
+
+type Advice = Pick<Problem, 'remedy' | 'commands'>;
+
+/** Why a member does not answer. `replace` is the advice for one whose data is of no use. */
+export function explainDown({ name, machine }: SilentMember, replace: Advice): Problem {
+  const failure = { severity: 'failure', member: name } as const;
+  if (machine.value === undefined)
+    return {
+      ...failure,
+      code: 'unread',
+      why: `${name} does not answer, and drill cannot tell why`,
+      remedy: machine.unseen.replace(/\.$/, ''),
+    };
+  const { runsAs, exit, hasData, dataFolder, start, showLog } = machine.value;
+  if (exit === undefined)
+    return {
+      ...failure,
+      code: 'waiting',
+      why: `${name} runs, but does not answer (${runsAs})`,
+      remedy:
+        'A member that has started answers only once it is part of a quorum. If it stays silent then, read its log',
+      commands: [showLog],
+    };
+  const { code, meaning, repair } = causeOf(machine.value, exit);
+  const empty = hasData ? '' : `, and has no data in ${dataFolder}`;
+  const commands = [...(code === 'crashed' ? [showLog] : []), ...(start ? [start] : [])];
+  const advice = repair === undefined ? replace : { remedy: repair, commands };
+  return {
+    ...failure,
+    ...advice,
+    code,
+    why: `${name} is down (${runsAs})${empty}. ${endOf(exit)}`,
+    remedy: `${meaning}. ${advice.remedy}`,
+  };
+}
+
+function endOf({ code, line }: Exit): string {
+  const ended = code === undefined ? 'Its exit code is unknown' : `Exit code ${code}`;
+  return line === undefined ? ended : `${ended}: ${line}`;
+}
+
+/** Members that may have usable data count, so that nobody restores a cluster that only needs a start. */
+function lostQuorum({ clusterFile, size, silent }: Outage): Problem {
+  const needed = quorum(size);
+  const lost = silent.filter(hasLostData);
+  const down = silent.filter((member) => isDown(member) && !hasLostData(member));
+  const on = `--on ${quoted(clusterFile)}`;
+  const restore = `drill restore backups ${on}`;
+  const rescue = [`drill rescue ${on} --to backups`, restore];
+  const failure = { severity: 'failure' } as const;
+  const why = `the cluster has no quorum, which needs ${needed} of its ${size} members`;
+  if (size - lost.length >= needed)
+    return {
+      ...failure,
+      code: 'no-quorum',
+      why,
+      remedy: `${down.length > 0 ? `Bring back ${nameList(down)}` : 'Check the connections between the peer ports of the members that run'}: once ${needed} members are connected, the cluster recovers without loss. Only if that is impossible, save its data and restore that`,
+      commands: rescue,
+    };
+  const hasAnyData = lost.length < size || lost.some(({ machine }) => machine.value?.hasData);
+  return {
+    ...failure,
+    code: 'majority-lost',
+    why: `${why}, and ${nameList(lost)} cannot come back`,
+    remedy: hasAnyData
+      ? 'Restart no member. Save the data that is left, and restore the cluster from that'
+      : 'Restore the cluster from the newest backup in your folder of backups',
+    commands: hasAnyData ? rescue : [restore],
+  };
+}
+
+function hasLostData({ machine: { value: machine } }: SilentMember): boolean {
+  if (machine === undefined) return false;
+  return machine.exit ? causeOf(machine, machine.exit).repair === undefined : !machine.hasData;
+}

@@ -1,0 +1,102 @@
+import { expect, test } from 'vitest';
+import { explainOutage } from '../../../src/diagnosis/down/explain-down.ts';
+import type { Exit, SilentMember } from '../../../src/diagnosis/state/silent-member.ts';
+import { down, findingOf, kubernetes } from '../../fixtures/cluster-state.ts';
+
+const silent = (name: string, exit: Exit | undefined, hasData = true): SilentMember => ({
+  name,
+  address: `${name}:2379`,
+  machine: {
+    value: {
+      runsAs: `container ${name}`,
+      dataFolder: '/data',
+      hasData,
+      exit,
+      start: 'start',
+      showLog: 'log',
+    },
+  },
+});
+const stopped = (name: string) => silent(name, { code: 0 });
+const empty = (name: string) => silent(name, { code: 0 }, false);
+const damaged = (name: string) => silent(name, { code: 1, line: 'walpb: crc mismatch' });
+const unread: SilentMember = { name: 'h', address: 'h:2379', machine: { unseen: 'No route.' } };
+const explain = (hasQuorum: boolean, ...members: SilentMember[]) =>
+  explainOutage({ clusterFile: 'c.yaml', size: 3, silent: members, hasQuorum });
+const replace = 'drill replace m3 --on c.yaml';
+
+test.for([
+  ['failed to recover v3 backend from snapshot', 'damaged-database', replace],
+  [
+    'panic: assertion failed: Page expected to be: 41, but self identifies as 0',
+    'damaged-database',
+    replace,
+  ],
+  ['failed to read WAL, cannot be repaired: walpb: crc mismatch', 'damaged-log', replace],
+  ['discovery failed: member 8e9e has already been bootstrapped', 'lost-data', replace],
+  ['tocommit(217) is out of range [lastIndex(0)]', 'lost-data', replace],
+  ['the member has been permanently removed from the cluster', 'removed', replace],
+  ['found data inconsistency with peers', 'different-data', replace],
+  ['failed to open WAL: no space left on device', 'full-disk', 'start'],
+  ['failed to open database: permission denied', 'no-permission', 'start'],
+  ['failed to open WAL: input/output error', 'failed-disk', 'start'],
+  ['listen tcp :2380: bind: address already in use', 'wrong-address', 'start'],
+  ['flag provided but not defined: -enable-v2', 'wrong-settings', 'start'],
+  ['invalid downgrade; server version is lower', 'wrong-version', 'start'],
+  ['something new', 'crashed', 'log,start'],
+])('`%s` means %s', ([line, code, commands]) => {
+  const [problem] = explain(true, silent('m3', { code: 1, line }));
+  expect([problem?.code, problem?.commands?.join()]).toEqual([code, commands]);
+});
+
+test.for([
+  [silent('m3', { code: 137, isOutOfMemory: true }), 'out-of-memory'],
+  [stopped('m3'), 'stopped'],
+  [empty('m3'), 'lost-data'],
+  [silent('m3', undefined), 'waiting'],
+  [unread, 'unread'],
+] as const)('explains a member without a fatal line: %j', ([member, code]) => {
+  expect(explain(true, member).map((each) => each.code)).toEqual([code]);
+});
+
+test('shows the exit code and the fatal line', () => {
+  expect(explain(true, damaged('m3'))).toMatchObject([
+    {
+      why: 'm3 is down (container m3). Exit code 1: walpb: crc mismatch',
+      remedy: 'Its write-ahead log is damaged. Replace it',
+    },
+  ]);
+});
+
+test.for([
+  ['one that can start', [stopped('m2'), empty('m3')], 'no-quorum', 'rescue'],
+  ['a host that may come back', [unread, empty('m3')], 'no-quorum', 'rescue'],
+  ['a survivor', [damaged('m2'), empty('m3')], 'majority-lost', 'rescue'],
+  ['only damaged data', [damaged('m1'), empty('m2'), empty('m3')], 'majority-lost', 'rescue'],
+  ['no data', [empty('m1'), empty('m2'), empty('m3')], 'majority-lost', 'restore'],
+] as const)('a cluster without a quorum and with %s', ([, members, code, first]) => {
+  const problems = explain(false, ...members);
+  expect(problems.at(-1)?.code).toBe(code);
+  expect(problems.at(-1)?.commands?.[0]).toContain(`drill ${first} `);
+  expect(problems.flatMap(({ commands }) => commands)).not.toContain(replace);
+});
+
+const withDamagedMember = { m3: down, clusterFile: 'c.yaml', silentMembers: [damaged('m3')] };
+
+test.for([{}, kubernetes])('`diagnose` recommends `replace` with a cluster file: %j', (keys) => {
+  const finding = findingOf('unhealthy-member', { ...withDamagedMember, ...keys });
+  expect(finding).toMatchObject({ code: 'damaged-log', commands: [replace] });
+});
+
+test('`diagnose` does not recommend `replace` where the members are added by k3s', () => {
+  const finding = findingOf('unhealthy-member', {
+    ...withDamagedMember,
+    m1: { machine: { joins: 'yes' } },
+  });
+  expect(finding?.commands?.[0]).toContain('etcdctl member remove');
+});
+
+test('`diagnose` recommends `replace` for a member that was removed', () => {
+  const changes = { clusterFile: 'c.yaml', strangers: ['m4:2379'], silentMembers: [stopped('m4')] };
+  expect(findingOf('stranger', changes)?.commands).toEqual(['drill replace m4 --on c.yaml']);
+});
