@@ -93,6 +93,10 @@ export const commandGroups: Readonly<Record<string, Readonly<Record<string, List
       'Compare a restored cluster with its backup, key by key',
       () => import('./restore/verify.ts'),
     ),
+    replace: listed(
+      'Replace one member whose data is lost or damaged',
+      () => import('./replace.ts'),
+    ),
     'upgrade check': listed(
       'Check whether a cluster is safe to upgrade or downgrade',
       () => import('./upgrade/check.ts'),

@@ -67,7 +67,7 @@ export function namesIn(invocation: EtcdInvocation): string[] {
 }
 
 /** A shell may be in between: `sh -c "etcd --name $NAME"`. Variables that only the shell knows stay as they are. */
-function wordsOf({ command, environment, isLiteral }: EtcdInvocation): string[] {
+export function wordsOf({ command, environment, isLiteral }: EtcdInvocation): string[] {
   if (isLiteral) return withTakenFlags(command);
   const expand = (whole: string, plain?: string, braced?: string, otherwise?: string): string =>
     variableIn(environment, plain ?? braced ?? '') ?? otherwise ?? whole;

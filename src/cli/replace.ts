@@ -1,0 +1,132 @@
+import { parseClusterFile, readClusterFile } from '../cluster/external/cluster-file.ts';
+import { runsAs } from '../cluster/external/describe/description.ts';
+import { etcdctl } from '../diagnosis/commands.ts';
+import { printSteps } from '../docker/setup/print-steps.ts';
+import { hasFlaw } from '../etcd/releases/releases.ts';
+import { quoted } from '../lib/advice.ts';
+import { formatDuration } from '../lib/duration.ts';
+import { DrillError } from '../lib/errors.ts';
+import { nameList } from '../lib/listed.ts';
+import type { Host } from '../repair/hosts/host.ts';
+import { openHost } from '../repair/hosts/open-host.ts';
+import { findPlace } from '../repair/replace/find-place.ts';
+import { readStanding, type Standing } from '../repair/replace/read-standing.ts';
+import { asideSuffix, replaceSteps } from '../repair/replace/replace-steps.ts';
+import { scriptOf } from '../repair/script.ts';
+import { command as shellCommand, runCommand, type Step } from '../repair/step.ts';
+import { on } from './access.ts';
+import { command } from './command.ts';
+import { loginOf } from './diagnose/login.ts';
+import { flag } from './flag.ts';
+import { performRepair } from './repair.ts';
+import { print, program, say } from './screen.ts';
+
+const flags = {
+  member: flag.argument('MEMBER', 'The name of the member, or its host or container', {
+    required: true,
+  }),
+  on: { ...on, required: true },
+  yes: flag.switch('Perform the plan'),
+  script: flag.switch('Print the steps as a shell script instead'),
+  output: flag.text('DIR', 'Write the report to a new folder in DIR', { otherwise: 'reports' }),
+} as const;
+
+export default command({
+  flags,
+  examples: {
+    'replace m3 --on prod.yaml': 'Show the plan, and change nothing',
+    'replace m3 --on prod.yaml --yes': 'Give m3 a new id and the data of the other members',
+  },
+  notes: [
+    'It works on systemd units, containers and kubeadm, while the other members have a quorum. The old data is moved aside, and the configuration of the member stays as it is.',
+    'If it is interrupted, run it again. It also adds a member that is not in the member list.',
+  ],
+  exitCodes: {
+    0: 'The member was replaced, or the plan was printed',
+    1: 'The new member differs from the others',
+    3: 'It was refused, or a step failed',
+  },
+  async run({ member, on: file, yes, script, output = 'reports' }) {
+    if (yes && script) throw new DrillError('`--script` changes nothing. Remove it, or `--yes`.');
+    const places = await readClusterFile(file, process.env);
+    const place = await findPlace(member, places, file);
+    await using opened = new AsyncDisposableStack();
+    const host = await openHost(place, opened, printSteps(process.stderr));
+    const others = places.filter((each) => each !== place).map(({ target }) => target);
+    const standing = await readStanding(host.member, others, file);
+    const steps = await replaceSteps({ place, host, standing, etcdctl: etcdctlFor(file) });
+    const plan = planOf(host, standing);
+    const again = `${program()} replace ${quoted(member)} --on ${quoted(file)} --yes`;
+    if (script) return print(scriptOf([...plan, scriptNeeds], steps));
+    if (!yes) return showPlan(plan, steps, again);
+    say(...plan, '');
+    const { exitCode, isComplete, tookMs } = await performRepair(
+      {
+        name: 'replace',
+        summary: `Replace the member ${host.member.name}`,
+        command: again,
+        etcdVersion: standing.voters[0].status.version,
+        parameters: { member: host.member.name },
+        notices: plan,
+        prepared: [],
+        steps,
+        ifUnfinished: `The other members keep their quorum, and no data was deleted. To go on: ${again}`,
+      },
+      output,
+    );
+    if (isComplete)
+      say(
+        `Replaced ${host.member.name} in ${formatDuration(tookMs)}.${await whereIsOldData(host)}`,
+      );
+    return exitCode;
+  },
+});
+
+const scriptNeeds =
+  'It needs etcdctl where the certificates are, and ETCDCTL_PASSWORD for a user. If it is interrupted, run it again.';
+
+/** It runs where the certificates are. */
+function etcdctlFor(file: string): string {
+  const host = parseClusterFile(file).tls?.host;
+  const login = loginOf({ on: file }, host === undefined ? process.env : {});
+  const words = etcdctl({ ...login, members: [] }, []);
+  return host === undefined ? words : `ssh -n ${quoted(host)} $SUDO ${quoted(words)}`;
+}
+
+function planOf({ member }: Host, { entry, voters }: Standing): string[] {
+  const { name, peerUrls } = member;
+  const { clusterId, version } = voters[0].status;
+  const hasMoved = entry && !entry.peerUrls.some((url) => peerUrls.includes(url));
+  return [
+    `Replace ${name} (${runsAs(member)}) in the cluster ${clusterId}, with the data of ${nameList(voters)}.`,
+    ...(entry
+      ? []
+      : [`${name} is not in the member list, so it is added at ${peerUrls.join(',')}.`]),
+    ...(hasMoved
+      ? [`Its peer URL changes from ${entry.peerUrls.join(',')} to ${peerUrls.join(',')}.`]
+      : []),
+    ...(entry?.isLearner ? [`${name} is a learner, and becomes a voter.`] : []),
+    ...(version.startsWith('3.5.') && hasFlaw(version, '19557')
+      ? [
+          `etcd ${version} does not store promotions in full: run \`drill upgrade check\` before an upgrade to 3.6.`,
+        ]
+      : []),
+  ];
+}
+
+/** The first step only checks, so that the plan fails where the repair would. */
+async function showPlan(
+  plan: readonly string[],
+  steps: readonly Step[],
+  again: string,
+): Promise<void> {
+  for (const check of steps[0]?.commands?.flat() ?? []) await runCommand(check);
+  const titles = steps.map(({ title }, index) => `  ${index + 1}. ${title}`);
+  say(...plan, '', ...titles, '', 'Nothing was changed. To do this:', `  ${again}`);
+}
+
+async function whereIsOldData({ member, files }: Host): Promise<string> {
+  const list = `ls -d ${quoted(member.dataFolder)}/member.${asideSuffix}* 2>/dev/null || true`;
+  const folders = (await runCommand(shellCommand(files, [list]))).split('\n').filter(Boolean);
+  return folders.length === 0 ? '' : ` Its old data is in ${folders.join(', ')}.`;
+}

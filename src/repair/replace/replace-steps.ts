@@ -1,0 +1,165 @@
+import { portsOf } from '../../cluster/external/describe/describe-member.ts';
+import { inspectMember } from '../../cluster/external/find-containers.ts';
+import type { Place } from '../../cluster/external/identify-members.ts';
+import { targetNow } from '../../cluster/external/target-now.ts';
+import { connectEngine } from '../../docker/connect-engine.ts';
+import { quoted } from '../../lib/advice.ts';
+import { bytes } from '../../lib/format.ts';
+import { nameList } from '../../lib/listed.ts';
+import { checkFolders, createFolders, enterFolder, moveData } from '../data-folder.ts';
+import type { Host } from '../hosts/host.ts';
+import { refuse } from '../shell.ts';
+import { type Command, command, type Step } from '../step.ts';
+import { answering, compareKeys, type Whereabouts, whyNotAnswering } from './await-member.ts';
+import {
+  addition,
+  type Change,
+  promotion,
+  removal,
+  scriptFunctions,
+  urlOf,
+} from './change-members.ts';
+import { containerJoiner } from './join-container.ts';
+import { podJoiner } from './join-pod.ts';
+import { joinFile, type JoinSettings, joinSettingsOf } from './join-settings.ts';
+import { unitJoiner } from './join-unit.ts';
+import type { Joiner } from './joiner.ts';
+import type { Standing } from './read-standing.ts';
+
+export interface Replacement {
+  readonly place: Place;
+  readonly host: Host;
+  readonly standing: Standing;
+  /** For a script: the command, with its certificates and user. */
+  readonly etcdctl: string;
+}
+
+/** The old data is in `member.replaced-TIME`. */
+export const asideSuffix = 'replaced-';
+
+/**
+ * The steps that give a member a new id and the data of the others. It gets its vote last, so no step can cost the quorum.
+ * The member list is the only state: a learner that answers goes on, and anything else begins anew.
+ */
+export async function replaceSteps(replacement: Replacement): Promise<Step[]> {
+  const { place, host, standing } = replacement;
+  const { name, peerUrls, dataFolder, owner } = host.member;
+  const [witness] = standing.voters;
+  const settings = joinSettingsOf(
+    host.member,
+    standing.voters.map(({ info }) => info),
+  );
+  const joiner = await joinerOf(host, settings);
+  const change: Change = { ...standing, name, peerUrls, target: place.target };
+  const asJoiner = whereaboutsOf({ ...place, container: joiner.container }, host);
+  const asItself = whereaboutsOf(place, host);
+  const file = quoted(`${dataFolder}/${joinFile}`);
+  const withFile = (script: (text: string) => string): Command[] =>
+    settings.file === undefined ? [] : [command(host.files, [script(quoted(settings.file))])];
+  const stop = [joiner.stop, host.stop];
+  const join: Step[] = [
+    { id: 'remove', title: `Remove ${name} from the cluster`, client: removal(change) },
+    {
+      id: 'move',
+      title: `Stop ${name}, and move its data aside`,
+      commands: [[...stop, moveAside(host)]],
+    },
+    { id: 'add', title: `Add ${name} as a learner`, client: addition(change) },
+    {
+      id: 'join',
+      title: `Let ${name} join and catch up, with temporary settings`,
+      commands: [
+        [
+          ...withFile((text) => `umask 077; printf %s ${text} >${file}; chown ${owner} ${file}`),
+          joiner.start,
+        ],
+      ],
+      client: answering(change, asJoiner, catchesUpWithinMs, joiner.check),
+    },
+  ];
+  const hasJoined = await isLearnerAt([asJoiner, asItself], change);
+  return [
+    {
+      id: 'check',
+      title: `Check ${nameList(standing.voters)}, and the disk of ${name}`,
+      commands: [
+        hasJoined ? host.checks : [...host.checks, checkDisk(host, witness.status.dbSizeBytes)],
+      ],
+      client: {
+        // `readStanding` has just asked them.
+        perform: async () => undefined,
+        script: [...scriptFunctions(replacement.etcdctl, change), 'ctl endpoint health'],
+      },
+    },
+    ...(hasJoined ? [] : join),
+    {
+      id: 'restart',
+      title: `Restart ${name} with its own configuration`,
+      commands: [[...stop, ...withFile(() => `rm -f ${file}`), host.start]],
+      client: answering(change, asItself, startsWithinMs),
+    },
+    { id: 'promote', title: `Promote ${name}`, client: promotion(change) },
+    {
+      id: 'verify',
+      title: `Compare ${name} with ${witness.name}`,
+      client: {
+        perform: async (signal) => ({
+          verdict: await compareKeys(change, await asItself.locate(), signal),
+        }),
+        script: ['ctl member list'],
+      },
+    },
+  ];
+}
+
+/** Enough to send a large database over a slow link. */
+const catchesUpWithinMs = 3_600_000;
+const startsWithinMs = 300_000;
+
+async function joinerOf(host: Host, settings: JoinSettings): Promise<Joiner> {
+  const { runner } = host.member;
+  if (runner.kind === 'unit') return unitJoiner(host, runner, settings);
+  if (runner.kind === 'pod') return podJoiner(host, runner, settings);
+  const engine = await connectEngine({ env: process.env });
+  return containerJoiner(host, await inspectMember(engine, runner.container), settings);
+}
+
+function whereaboutsOf(place: Place, { member }: Host): Whereabouts {
+  const { target, container = '', isMoving } = place;
+  const format = '{{range .NetworkSettings.Networks}}{{println .IPAddress}}{{end}}';
+  const address = `$(docker inspect --format '${format}' ${quoted(container)} | head -n 1):${portsOf(member.invocation)[0]}`;
+  return {
+    locate: () => targetNow(place),
+    endpoint: isMoving ? `"${urlOf({ ...target, address })}"` : quoted(urlOf(target)),
+  };
+}
+
+async function isLearnerAt(places: readonly Whereabouts[], change: Change): Promise<boolean> {
+  if (!change.entry?.isLearner) return false;
+  const reasons = await Promise.all(places.map(({ locate }) => whyNotAnswering(change, locate)));
+  return reasons.includes(undefined);
+}
+
+/** A file of the log, and the next one, which etcd allocates in advance. */
+const logBytes = 128e6;
+
+/** The old data stays on the same disk. */
+function checkDisk({ member, files }: Host, databaseBytes: number): Command {
+  const needed = databaseBytes + logBytes;
+  return command(files, [
+    ...checkFolders(member),
+    `folder=${quoted(member.dataFolder)}`,
+    'until [ -d "$folder" ]; do folder=$(dirname "$folder"); done',
+    `[ $(($(stat -fc '%a * %S' "$folder"))) -ge ${needed} ] ||`,
+    `  ${refuse(`${member.dataFolder} needs ${bytes(needed)} of free space beside the old data. Make room, or move the old data to another disk.`)}`,
+  ]);
+}
+
+const moveAside = ({ member, files }: Host): Command =>
+  command(files, [
+    ...createFolders(member),
+    ...enterFolder(member),
+    'now=$(date -u +%Y%m%dT%H%M%SZ)',
+    ...moveData(member, { to: `${asideSuffix}$now` }),
+    ...createFolders(member),
+  ]);
