@@ -15,10 +15,14 @@ export const checkFolders = ({ dataFolder }: Folders): string[] => [
   `command -v flock >/dev/null || ${refuse('flock is not installed. Install util-linux.')}`,
   `member=$(readlink -f ${quoted(dataFolder)} || echo ${quoted(dataFolder)})/member`,
   // It would move along, and come back with the old data after a reboot.
-  `! grep -qE " $(echo "$member" | ${asMountPattern})[ /]" /proc/self/mounts &&`,
+  `! ${isMountedIn('$member')} &&`,
   '  [ ! -L "$member" ] && [ ! -L "$member/wal" ] && [ ! -L "$member/snap" ] ||',
   `  ${refuse(`A disk is mounted or linked at or in ${dataFolder}/member. Mount it elsewhere, and name it with --wal-dir or --data-dir of etcd.`)}`,
 ];
+
+/** Succeeds if a disk is mounted at or below the path, which the shell expands. */
+export const isMountedIn = (path: string): string =>
+  `grep -qE " $(echo "${path}" | ${asMountPattern})[ /]" /proc/self/mounts`;
 
 /** Creates the folders of a member that has lost its disk. */
 export function createFolders(member: Folders): string[] {

@@ -36,7 +36,12 @@ async function inTurn(
     signal.throwIfAborted();
     const startMs = nowMs();
     onStart(step);
-    const label = { id: step.id, title: step.title, role };
+    const label = {
+      id: step.id,
+      title: step.title,
+      role,
+      ...(step.effect && { effect: step.effect }),
+    };
     const result = await performStep(label, recorder, () =>
       unlessAborted(perform(step, signal), signal),
     );

@@ -32,7 +32,7 @@ export function sshShell(host: string, session?: Session): Shell {
     async run({ script, input, withinMs }) {
       if (session === undefined) throw new Error(`There is no connection to ${host}`);
       if (input === undefined)
-        return outputOf(host, await session.run(`set -e\n${script}`, withinMs));
+        return outputOf(host, await session.run(`set -e; ${script}`, withinMs));
       const child = runOnHost(host, `sh -ec ${quoted(script)}`);
       return outputOf(host, await endOf(child, createReadStream(input), host, withinMs));
     },

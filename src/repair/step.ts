@@ -10,6 +10,8 @@ export interface Step {
   readonly id: string;
   /** An imperative: `Stop m1, m2 and m3`. */
   readonly title: string;
+  /** What it did, for the headline of the report: `m1 was replaced`. */
+  readonly effect?: string;
   /** A list for each host. Hosts work at the same time. */
   readonly commands?: readonly (readonly Command[])[];
   /** What drill then does as a client of etcd. */

@@ -63,7 +63,7 @@ function modelOf(run: RecordedRun) {
     headline: headlineOf({ run, outcome, checks, faults, steps, durationMs, backup, activity }),
     keyFigures: keyFigures(
       verdicts,
-      backup === null && !activity.isIncomplete ? activity : null,
+      backup === null && !header.isRepair && !activity.isIncomplete ? activity : null,
       faults,
     ),
     durationMs,
@@ -80,7 +80,7 @@ function modelOf(run: RecordedRun) {
     verdicts,
     checks,
     /** The diagrams of violations; never empty for a failed drill with load, which a rehearsal does not have. */
-    proofs: backup === null ? proofsOf(run, checks.open, steps, outcome) : [],
+    proofs: backup === null && !header.isRepair ? proofsOf(run, checks.open, steps, outcome) : [],
     /** What an application with a stock client noticed; null if it did not run to the end. */
     application,
     outages: outagesOf(verdicts, activity, application),

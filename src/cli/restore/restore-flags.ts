@@ -8,19 +8,26 @@ export const skipHashCheck = flag.switch(
 );
 
 export const restoreFlags = {
-  file: { kind: 'argument', required: true, help: 'The backup' },
-  member: flag.list(
-    'NAME=PEER-URL[=DATA-DIR]',
-    'Add a member; give DATA-DIR if it runs on this host',
-  ),
-  'wal-dir': flag.list('NAME=WAL-DIR', 'Put the write-ahead log of a member into WAL-DIR'),
-  endpoints: flag.text('HOST:PORT,...', 'Refuse to restore while the old cluster answers here'),
-  on: {
-    ...on,
-    help: 'Kubernetes: find hosts and folders with this file of `attach --save`',
-    reproduce: false,
-  },
-  ...inGroup('Tool', {
+  file: flag.argument('FILE|FOLDER', 'The backup, or a folder for its newest one'),
+  on: { ...on, help: 'Restore the cluster in this file of `drill attach --save`' },
+  script: flag.switch('Print the steps as a shell script'),
+  undo: flag.switch('Bring back the data from before the latest restore'),
+  output: flag.text('DIR', 'Write the report to a new folder in DIR', { otherwise: 'reports' }),
+  ...inGroup('A script without SSH', {
+    'data-dir': flag.text('DIR', 'Assume this data folder on every host', {
+      otherwise: '/var/lib/etcd',
+    }),
+    unit: flag.text('NAME', 'Assume this systemd unit', {
+      otherwise: 'etcd.service, or the pod of kubeadm',
+    }),
+  }),
+  ...inGroup('On each host by hand', {
+    member: flag.list(
+      'NAME=PEER-URL[=DATA-DIR]',
+      'Add a member; give DATA-DIR if it runs on this host',
+    ),
+    'wal-dir': flag.list('NAME=WAL-DIR', 'Put the write-ahead log of a member into WAL-DIR'),
+    endpoints: flag.text('HOST:PORT,...', 'Refuse to restore while the old cluster answers here'),
     etcdutl: flag.text('FILE', 'Restore with this etcdutl', {
       otherwise: 'from PATH, else Docker',
     }),
@@ -39,8 +46,14 @@ export const restoreFlags = {
     'Confirm that the old cluster is stopped, where drill cannot check it',
   ),
   'new-addresses': flag.switch('Allow members that differ from those in the backup'),
-  token: { kind: 'text', help: 'Use the cluster token of the plan', otherwise: 'a new one' },
+  token: {
+    kind: 'text',
+    help: 'With `--member`: use the cluster token of the plan',
+    otherwise: 'a new one',
+  },
   yes: flag.switch('Restore, instead of only printing the plan'),
 } as const satisfies FlagTable;
 
-export type RestoreFlags = FlagValues<typeof restoreFlags>;
+export type GivenFlags = FlagValues<typeof restoreFlags>;
+/** Only `--undo` needs no backup. */
+export type RestoreFlags = GivenFlags & { readonly file: string };

@@ -34,6 +34,9 @@ export async function addressOfHost(host: string): Promise<string> {
   return /^hostname (.+)$/m.exec(stdout)?.[1] ?? host.replace(/^(ssh:\/\/)?([^@]*@)?|:\d+$/g, '');
 }
 
+/** drill cannot log in on a host as root, or has lost the connection. */
+export class Unreachable extends DrillError {}
+
 /** Opens a shell of root on a host. */
 export async function openHostShell(host: string, log?: Logger): Promise<Session> {
   const child = runOnHost(host, 'sh');
@@ -47,7 +50,7 @@ export async function openHostShell(host: string, log?: Logger): Promise<Session
   stdin.on('error', () => undefined); // told by the end of ssh
   const ended = new Promise<Error>((resolve) => {
     child.once('error', ({ message }) =>
-      resolve(new DrillError(`Cannot start ssh: ${message}. Install an SSH client.`)),
+      resolve(new Unreachable(`Cannot start ssh: ${message}. Install an SSH client.`)),
     );
     child.once('close', () => resolve(refused(host, said)));
   });
@@ -90,7 +93,7 @@ const remedies: readonly [said: RegExp, remedy: (host: string, reason: string) =
 function refused(host: string, said: string): DrillError {
   const remedy = remedies.find(([pattern]) => pattern.test(said))?.[1];
   const reason = said.trim().split('\n').at(-1) ?? '';
-  return new DrillError(
+  return new Unreachable(
     remedy?.(host, reason) ??
       `The SSH connection to ${host} has ended${reason ? `: ${reason}` : ''}. Try \`ssh ${host} true\`.`,
   );

@@ -115,6 +115,8 @@ export const journalEvent = z.discriminatedUnion('type', [
         custom: z.literal(true).optional(),
       }),
     ),
+    /** A restore or a replacement on a real cluster: it has no load and no seed. */
+    isRepair: z.literal(true).optional(),
     /** Why the drill must fail; absent if this is no control run. */
     control: z.string().optional(),
     /** The checks of which at least one must fail then, and others that may. Older journals lack it. */

@@ -25,7 +25,7 @@ export interface Host {
 }
 
 /** etcd waits for open watches, and tries to hand over its leadership. Its log makes a kill safe. */
-export const graceSeconds = 2;
+export const graceSeconds = 1;
 
 /** Enough to restore a large database on a slow disk. */
 export const toolWithinMs = 3_600_000;

@@ -12,9 +12,6 @@ import type { Host } from './host.ts';
 import { kubeadmHost } from './kubeadm.ts';
 import { systemdHost } from './systemd.ts';
 
-/** drill cannot log in on a host, so its member may still run. */
-export class Unreachable extends DrillError {}
-
 /** Finds out how the member at a place of a cluster file runs. Connections are added to `opened`. Changes nothing. */
 export async function openHost(
   place: Place,
@@ -27,11 +24,7 @@ export async function openHost(
       throw new Error('A member without a host is no container');
     return inContainer(member, member.runner, announce);
   }
-  const session = opened.use(
-    await openHostShell(place.host).catch((error: unknown) => {
-      throw error instanceof DrillError ? new Unreachable(error.message) : error;
-    }),
-  );
+  const session = opened.use(await openHostShell(place.host));
   return onHost(await describeMember(place, session), sshShell(place.host, session));
 }
 

@@ -13,7 +13,7 @@ export function hero(model: ReportModel): Safe {
     ...(members.length === 0
       ? []
       : [members.length === 1 ? '1 member' : `${members.length} members`]),
-    ...(model.backup === null ? [`seed ${header.seed}`] : []),
+    ...(model.backup === null && !header.isRepair ? [`seed ${header.seed}`] : []),
   ];
   return html`<header class="hero ${look.tone}">
     <p class="eyebrow">

@@ -1,0 +1,128 @@
+import { statSync } from 'node:fs';
+import { basename, dirname, resolve } from 'node:path';
+import { backupsIfAny } from '../../backup/take/rotate.ts';
+import { type VerifiedBackup, verifyBackup } from '../../backup/take/verify-backup.ts';
+import { formatDuration } from '../../lib/duration.ts';
+import { DrillError } from '../../lib/errors.ts';
+import { amount } from '../../lib/format.ts';
+import { fromHere } from '../../lib/from-here.ts';
+import { checkHosts } from '../../repair/restore/check-hosts.ts';
+import { type Choice, chooseBackup } from '../../repair/restore/choose-backup.ts';
+import { planRestore, unfinishedIn } from '../../repair/restore/plan.ts';
+import { type Restore, restoreSteps } from '../../repair/restore/restore-steps.ts';
+import { type Plan, suffixes } from '../../repair/restore/state.ts';
+import { clusterIdsOf, requireReach, type Survey } from '../../repair/restore/survey.ts';
+import { ageText } from '../backup/backup-lines.ts';
+import { commandLine } from '../command-line.ts';
+import { performRepair, type Prepared, preparing } from '../repair.ts';
+import { print, say, screen, warnings } from '../screen.ts';
+import { accessOf, openCluster } from './open-cluster.ts';
+import { readBump } from './read-bump.ts';
+import { type RestoreFlags, restoreFlags } from './restore-flags.ts';
+import { restoreScript, scriptWithoutHosts } from './scripts.ts';
+import { asideText, shortPlan, warningsAbout } from './short-plan.ts';
+
+/** An unfinished restore that is older was probably forgotten, and its backup is no longer the one that is meant. */
+const forgottenAfterMs = 86_400_000;
+
+/** `restore` without `--member`: restores the whole cluster, or prints the plan or the script. */
+export async function restoreOnCluster(flags: RestoreFlags): Promise<number | undefined> {
+  const wishes = { bump: readBump(flags), newAddresses: flags['new-addresses'] };
+  await using opened = new AsyncDisposableStack();
+  // Only the backup tells whether drill must know the hosts: with k3s it need not.
+  const found = await openCluster(flags.on, opened).catch((error: unknown) => {
+    if (error instanceof DrillError) return error;
+    throw error;
+  });
+  const known = found instanceof DrillError ? undefined : found;
+  const unfinished = known && unfinishedIn(known);
+  const choice = await choose(flags, known, unfinished);
+  const { done, prepare } = preparing(flags.yes ? screen : warnings);
+  const verifying = { id: 'verify', title: `Verify ${basename(choice.path)}` };
+  const backup = await prepare(verifying, () => choice.verify(), backupText);
+  const script = await scriptWithoutHosts(backup, found, flags);
+  if (script) return void print(script);
+  if (found instanceof DrillError) throw found;
+  const versions = await prepare(
+    { id: 'check', title: 'Check the hosts' },
+    async () => {
+      requireReach(found, flags['old-cluster-stopped']);
+      return checkHosts(found.sites, backup.summary, unfinished);
+    },
+    () => 'space, tools, folders',
+  );
+  const restore = {
+    plan: planRestore(backup, found, versions, wishes),
+    backup,
+    survey: found,
+    version: versions[0] ?? '',
+    access: accessOf(flags, dirname(choice.path)),
+  };
+  if (flags.script) return void print(restoreScript(restore, warningsAbout(restore)));
+  if (flags.yes) return await perform(restore, done, flags);
+  const next = commandLine('restore', restoreFlags, {
+    ...flags,
+    file: fromHere(choice.path),
+    yes: true,
+  });
+  say(...shortPlan(restore), 'This is only the plan. To restore, run:');
+  return void print(`  ${next}`);
+}
+
+/** For a folder, an unfinished restore goes on with its own file, even if there is a newer one by now. */
+async function choose(
+  flags: RestoreFlags,
+  survey: Survey | undefined,
+  unfinished: Plan | undefined,
+): Promise<Choice> {
+  const given = resolve(flags.file);
+  const fileOf = (path: string): Choice => ({
+    path,
+    verify: () => verifyBackup(path, { skipHashCheck: flags['skip-hash-check'] }),
+  });
+  if (!statSync(given, { throwIfNoEntry: false })?.isDirectory()) return fileOf(given);
+  if (unfinished === undefined) return chooseBackup(given, survey ? clusterIdsOf(survey) : []);
+  const { backup, startedAt } = unfinished;
+  const own = (await backupsIfAny(given)).find(({ manifest }) => manifest.sha256 === backup.sha256);
+  if (own && Date.now() - Date.parse(startedAt) < forgottenAfterMs) return fileOf(own.path);
+  throw new DrillError(
+    `The restore of ${backup.path} that began at ${startedAt} is unfinished. Name a file instead of the folder: that one to go on, or another one to start anew. Or undo it with \`--undo\`.`,
+  );
+}
+
+const backupText = ({ summary, manifest }: VerifiedBackup): string =>
+  `${amount(summary.keys, 'key')}, ${manifest ? ageText(Date.now() - Date.parse(manifest.takenAt)) : 'of unknown age'}`;
+
+async function perform(
+  restore: Restore,
+  prepared: readonly Prepared[],
+  flags: RestoreFlags,
+): Promise<number> {
+  const { plan, backup, survey, version } = restore;
+  const notices = warningsAbout(restore);
+  say(...notices.map((notice) => `    WARNING: ${notice}`));
+  const { exitCode, isComplete, tookMs, outageMs } = await performRepair(
+    {
+      name: 'restore',
+      summary: `Restores ${backup.summary.path} on the cluster of ${flags.on}.`,
+      command: commandLine('restore', restoreFlags, flags),
+      etcdVersion: version,
+      parameters: { backup: backup.summary.path, id: plan.id, revision: plan.revision },
+      notices,
+      prepared,
+      steps: restoreSteps(restore),
+      ifUnfinished:
+        'The restore is unfinished. Run the same command to go on, or add `--undo` to go back to the old data.',
+    },
+    flags.output ?? 'reports',
+  );
+  if (isComplete)
+    say(
+      `Restored in ${formatDuration(tookMs)}, with an outage of ${formatDuration(outageMs)}. ${asideText(
+        'old',
+        survey.sites.filter(({ name }) => plan.old.withData.includes(name)),
+        suffixes(plan).old,
+      )}`.trim(),
+    );
+  return exitCode;
+}

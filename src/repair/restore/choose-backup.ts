@@ -1,0 +1,95 @@
+import { basename } from 'node:path';
+import { isWhole } from '../../backup/take/manifest.ts';
+import { newerWithoutManifest, newestBackup } from '../../backup/take/newest-backup.ts';
+import { backupsIfAny, type KeptBackup, takenMs } from '../../backup/take/rotate.ts';
+import { type VerifiedBackup, verifyBackup } from '../../backup/take/verify-backup.ts';
+import { DrillError } from '../../lib/errors.ts';
+import { amount } from '../../lib/format.ts';
+
+/** With fewer keys than this share of the backup before, somebody may have deleted them by mistake. */
+const leastShare = 0.5;
+
+export interface Choice {
+  readonly path: string;
+  /** Throws a `DrillError` that also names the backup before it. */
+  verify(): Promise<VerifiedBackup>;
+}
+
+/**
+ * The newest backup of a folder. drill never takes an older one by itself: in doubt, it throws a `DrillError` that names
+ * both. `clusterIds` are those that the cluster is known to have had.
+ */
+export async function chooseBackup(
+  folder: string,
+  clusterIds: readonly string[],
+  nowMs = Date.now(),
+): Promise<Choice> {
+  const backups = await backupsIfAny(folder);
+  const newest = newestBackup(backups, nowMs);
+  const doubt = await newerInDoubt(folder, backups, newest, nowMs);
+  if (doubt) throw inDoubt(folder, doubt, newest);
+  if (newest === undefined)
+    throw new DrillError(
+      `${folder} has no backup of \`drill backup\`; subfolders are not searched. Name another folder, or a file.`,
+    );
+  const older = backups.filter((each) => each !== newest);
+  const before = newestBackup(older, nowMs);
+  const { clusterId, keys } = newest.manifest;
+  const name = basename(newest.path);
+  const expected = clusterIds[0] ?? before?.manifest.clusterId ?? clusterId;
+  if (![expected, ...clusterIds].includes(clusterId))
+    throw inDoubt(
+      folder,
+      `${name}, is of the cluster ${clusterId}, not of ${expected}.`,
+      newestBackup(older, nowMs, expected) ?? before,
+    );
+  if (before && keys < leastShare * before.manifest.keys)
+    throw inDoubt(folder, `${name}, has only ${amount(keys, 'key')}.`, before);
+  return {
+    path: newest.path,
+    verify: () =>
+      verifyBackup(newest.path).catch((error: unknown) => {
+        if (!(error instanceof DrillError)) throw error;
+        throw inDoubt(folder, `${name}, cannot be restored. ${error.message}`, before);
+      }),
+  };
+}
+
+/** What speaks against a file that is newer than the newest good backup. */
+async function newerInDoubt(
+  folder: string,
+  backups: readonly KeptBackup[],
+  good: KeptBackup | undefined,
+  nowMs: number,
+): Promise<string | undefined> {
+  const newer = backups
+    .filter((each) => good === undefined || takenMs(each) > takenMs(good))
+    .toSorted((a, b) => takenMs(b) - takenMs(a));
+  for (const backup of newer) {
+    const name = basename(backup.path);
+    if (!backup.isComplete)
+      return `${name}, is missing or has another size than its manifest says.`;
+    if (takenMs(backup) > nowMs)
+      return `${name}, was taken in the future, according to this clock.`;
+    if (!isWhole(backup.manifest))
+      return `${name}, may lack data: \`drill backup verify\` says why.`;
+  }
+  const unknown = await newerWithoutManifest([folder], backups, good);
+  return (
+    unknown &&
+    `${basename(unknown)}, has no valid manifest, so its age and its cluster are unknown.`
+  );
+}
+
+const inDoubt = (folder: string, doubt: string, other: KeptBackup | undefined): DrillError =>
+  new DrillError(
+    [
+      `The newest backup in ${folder}, ${doubt}`,
+      ...(other
+        ? [
+            `The one before it is ${basename(other.path)}, with ${amount(other.manifest.keys, 'key')}.`,
+          ]
+        : []),
+      'Name the file that you want to restore instead of the folder.',
+    ].join(' '),
+  );

@@ -1,0 +1,144 @@
+import { takeFromAny } from '../../backup/take/take-from-any.ts';
+import { targetNow } from '../../cluster/external/target-now.ts';
+import { awaitServing } from '../../etcd/await-serving.ts';
+import { type EtcdTarget, openClient } from '../../etcd/client.ts';
+import { type Answer, askStatus, isAnswer } from '../../etcd/locate-member.ts';
+import { advice, quoted } from '../../lib/advice.ts';
+import { allSettled } from '../../lib/all-settled.ts';
+import { DrillError, exitCode, messageOf } from '../../lib/errors.ts';
+import { fromHere } from '../../lib/from-here.ts';
+import { nameList } from '../../lib/listed.ts';
+import { privateFolder } from '../../lib/private-folder.ts';
+import { isTimeout } from '../../lib/wait.ts';
+import { enterFolder } from '../data-folder.ts';
+import { type Command, command, type Step } from '../step.ts';
+import type { Site } from './survey.ts';
+
+// What a restore and its undo have in common.
+
+/** How the steps reach the cluster as a client. */
+export interface Access {
+  /** The cluster file. Absent if drill cannot be a client: then the steps can only be printed. */
+  readonly file: string | undefined;
+  /** How a script starts drill. */
+  readonly program: string;
+  /** For a backup of what the cluster has now. */
+  readonly saveTo: string;
+}
+
+/** A command in the data folder of a member. */
+export const inFolder = ({ host }: Site, lines: readonly string[]): Command =>
+  command(host.files, [...enterFolder(host.member), ...lines], { withinMs: 600_000 });
+
+/** `guard` may refuse to go on with what the members have now. */
+export function saveStep(
+  sites: readonly Site[],
+  { file, program, saveTo }: Access,
+  guard?: (answers: readonly Answer[]) => void,
+): Step {
+  const backUp = `${program} backup --on ${quoted(file ?? '')} --to ${quoted(saveTo)}`;
+  const perform = async (signal: AbortSignal) => {
+    const asked = sites.flatMap(({ name, place }) =>
+      place ? askStatus({ ...place.target, member: name }) : [],
+    );
+    const answers = (await Promise.all(asked)).filter(isAnswer);
+    guard?.(answers);
+    if (answers.length === 0) return { detail: 'no member answers' };
+    try {
+      return { detail: fromHere(await save(answers, saveTo, signal)) };
+    } catch (error) {
+      if (!(error instanceof DrillError) || signal.aborted) throw error;
+      // A cluster that needs a restore often serves no good snapshot.
+      return { detail: 'not possible, but its files are kept', warnings: [messageOf(error)] };
+    }
+  };
+  return {
+    id: 'save',
+    title: 'Save what the cluster has now',
+    ...(file === undefined && { notes: ['If the cluster still answers, take a backup first.'] }),
+    client: {
+      perform,
+      script: file
+        ? [`${backUp} || ${backUp} --from-survivor || echo 'Not possible, but its files are kept.'`]
+        : [],
+    },
+  };
+}
+
+async function save(answers: readonly Answer[], to: string, signal: AbortSignal): Promise<string> {
+  await using opened = new AsyncDisposableStack();
+  const led = answers.filter(({ status }) => status.leader !== undefined);
+  const clients = (led.length > 0 ? led : answers).map(({ target }) =>
+    opened.use(openClient(target)),
+  );
+  const request = { folder: privateFolder(to), now: () => new Date(), signal };
+  // The error has the same reasons.
+  const { path } = await takeFromAny(clients, request, () => undefined, {
+    isSurvivor: led.length === 0,
+  });
+  return path;
+}
+
+/** API servers first: without etcd they take long to end. */
+export function stopSteps(sites: readonly Site[]): Step[] {
+  const planes = sites.filter(({ host }) => host.controlPlane);
+  const steps = [
+    {
+      id: 'stop-control-plane',
+      title: `Stop the control plane on ${nameList(planes)}`,
+      commands: planes.map(({ host }) => [host.controlPlane?.stop ?? []].flat()),
+    },
+    {
+      id: 'stop',
+      title: `Stop ${nameList(sites)}`,
+      commands: sites.map(({ host }) => [host.stop]),
+    },
+  ];
+  return steps
+    .filter(({ commands }) => commands.length > 0)
+    .map((step) => ({ ...step, isOutage: true }));
+}
+
+/** Starts the control plane on the hosts of `sites`, and waits for those of `serving`. */
+export function controlPlaneSteps(sites: readonly Site[], serving = sites): Step[] {
+  const planes = sites.filter(({ host }) => host.controlPlane);
+  const waited = serving.flatMap(({ host }) => host.controlPlane?.ready ?? []);
+  const start = {
+    id: 'start-control-plane',
+    title: `Start the control plane on ${nameList(planes)}`,
+    commands: planes.map(({ host }) => [host.controlPlane?.start ?? []].flat()),
+  };
+  const ready = {
+    id: 'api-servers',
+    title: 'Wait until every API server is ready, and lists what etcd has',
+    commands: waited.map((each) => [each]),
+  };
+  return [start, ready]
+    .filter(({ commands }) => commands.length > 0)
+    .map((step) => ({ ...step, isOutage: true }));
+}
+
+/** Where a member that was just started is now. */
+export async function targetOf({ name, place }: Site): Promise<EtcdTarget> {
+  if (place === undefined) throw new Error(`drill is no client of ${name}`);
+  return { ...(await targetNow(place)), member: name };
+}
+
+/** Waits until the members have a leader. Returns their answers, except from those that refuse the login. */
+export async function awaitMembers(
+  sites: readonly Site[],
+  { file = '' }: Access,
+  wait: { readonly withinMs: number; readonly signal: AbortSignal },
+): Promise<Answer[]> {
+  const waits = sites.map((site) => awaitServing(site.name, () => targetOf(site), wait));
+  const answers = await allSettled(waits).catch((error: unknown) => {
+    if (!isTimeout(error)) throw error;
+    const message = `${messageOf(error)}. ${advice`diagnose --on ${file}`} says why.`;
+    throw new DrillError(message, exitCode.couldNotRun, error);
+  });
+  return answers.filter((answer) => answer !== undefined);
+}
+
+/** etcd reads its whole database before it serves: a minute, and two more for each GiB. */
+export const startsWithinMs = (databaseBytes: number): number =>
+  60_000 * (1 + Math.round((2 * databaseBytes) / 2 ** 30));

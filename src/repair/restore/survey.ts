@@ -1,0 +1,148 @@
+import type { Place } from '../../cluster/external/identify-members.ts';
+import { Unreachable } from '../../cluster/external/ssh.ts';
+import type { Announce } from '../../docker/engine.ts';
+import type { MemberInfo, MemberStatus } from '../../etcd/admin-answers.ts';
+import { openAdmin } from '../../etcd/admin.ts';
+import { type EtcdTarget, openClient } from '../../etcd/client.ts';
+import { EtcdError } from '../../etcd/error.ts';
+import { answersWithinMs, askStatus, isAnswer } from '../../etcd/locate-member.ts';
+import { quorum } from '../../facts/quorum.ts';
+import { allSettled } from '../../lib/all-settled.ts';
+import { DrillError } from '../../lib/errors.ts';
+import { listed } from '../../lib/listed.ts';
+import type { Host } from '../hosts/host.ts';
+import { openHost } from '../hosts/open-host.ts';
+import { type FolderState, type Mark, type Plan, readState } from './state.ts';
+
+/** A member whose files drill can reach. */
+export interface Site extends FolderState {
+  readonly name: string;
+  readonly host: Host;
+  /** Absent if drill cannot be a client of the member. */
+  readonly place?: Place;
+  /** If it answers. */
+  readonly status?: MemberStatus | undefined;
+}
+
+/** A cluster before a restore or an undo, in whatever state. */
+export interface Survey {
+  readonly sites: readonly Site[];
+  readonly unreachable: readonly {
+    readonly host: string;
+    readonly reason: string;
+    readonly answers: boolean;
+  }[];
+  /** The member list, if any member answers. */
+  readonly listed: readonly MemberInfo[];
+}
+
+/** Looks at every member of a cluster file. Connections are added to `opened`. Changes nothing. */
+export async function surveyCluster(
+  places: readonly Place[],
+  opened: AsyncDisposableStack,
+  announce: Announce,
+): Promise<Survey> {
+  const found = await allSettled(places.map((place) => visit(place, opened, announce)));
+  const sites = found.filter((each) => 'name' in each);
+  const twice = sites.find((site) =>
+    sites.some((each) => each !== site && each.name === site.name),
+  );
+  if (twice)
+    throw new DrillError(
+      `Two members of the cluster file have the name ${twice.name}. Name each member once, and check its \`--name\`.`,
+    );
+  const answering = sites.find(({ status }) => status && !status.isLearner)?.place;
+  return {
+    sites,
+    unreachable: found.filter((each) => 'reason' in each),
+    listed: answering ? await memberList(answering.target) : [],
+  };
+}
+
+async function visit(
+  place: Place,
+  opened: AsyncDisposableStack,
+  announce: Announce,
+): Promise<Site | Survey['unreachable'][number]> {
+  const asking = askStatus(place.target).then((asked) =>
+    isAnswer(asked) ? asked.status : undefined,
+  );
+  try {
+    const host = await openHost(place, opened, announce);
+    const state = await readState(host);
+    const status = await asking;
+    // Docker may have given the address of a stopped container to another member.
+    return {
+      name: host.member.name,
+      host,
+      place,
+      ...state,
+      ...(host.member.isRunning && { status }),
+    };
+  } catch (error) {
+    if (!(error instanceof Unreachable)) throw error;
+    return { host: place.host ?? '', reason: error.message, answers: (await asking) !== undefined };
+  }
+}
+
+async function memberList(target: EtcdTarget): Promise<MemberInfo[]> {
+  await using client = openClient(target);
+  return await openAdmin(client)
+    .memberList({ linearizable: false }, answersWithinMs)
+    .catch((error: unknown) => {
+      if (error instanceof EtcdError) return []; // without a quorum, nobody can log in
+      throw error;
+    });
+}
+
+/** Old and new members must never run together, so drill must be able to stop each one. */
+export function requireReach({ sites, unreachable, listed: members }: Survey, isStopped: boolean) {
+  const running = unreachable.find(({ answers }) => answers);
+  if (running)
+    throw new DrillError(
+      `etcd still runs on ${running.host}, and drill cannot stop it. ${running.reason}`,
+    );
+  const hosts = listed(unreachable.map(({ host }) => host));
+  const reason = unreachable[0]?.reason;
+  const all = sites.length + unreachable.length;
+  if (sites.length < quorum(all))
+    throw new DrillError(
+      `drill reaches only ${sites.length} of ${all} hosts, which is no majority. ${reason} If ${hosts} will not come back, name the hosts of the new cluster in another cluster file. Without SSH, use \`--script\`.`,
+    );
+  if (isStopped) return;
+  if (reason !== undefined)
+    throw new DrillError(
+      `drill cannot reach ${hosts}, so etcd may still run there. ${reason} If you are sure that it is stopped, run again with \`--old-cluster-stopped\`: drill then goes on without ${hosts}.`,
+    );
+  const others = members.filter(({ name }) => name && !sites.some((site) => site.name === name));
+  if (others.length > 0)
+    throw new DrillError(
+      `The cluster also has ${listed(others.map(({ name }) => name))}, which the cluster file lacks. Add every member to the file. If you are sure that the others are stopped, run again with \`--old-cluster-stopped\`.`,
+    );
+}
+
+/** Every restore that a host knows of, the latest first. */
+export const plansIn = ({ sites }: Pick<Survey, 'sites'>): Plan[] =>
+  sites
+    .flatMap(({ restores }) => restores.map(({ plan }) => plan))
+    .toSorted((a, b) => b.number - a.number);
+
+/** The ids that the cluster has, and those of the clusters that it was restored from or over. */
+export const clusterIdsOf = (survey: Survey): string[] =>
+  [
+    ...survey.sites.map(({ status }) => status?.clusterId),
+    ...plansIn(survey).flatMap(({ backup, old }) => [backup.clusterId, old.clusterId]),
+  ].filter((id) => id !== undefined);
+
+/** Undefined if the host knows nothing of this restore. */
+export const marksOf = ({ restores }: Site, { id }: Plan): readonly string[] | undefined =>
+  restores.find(({ plan }) => plan.id === id)?.marks;
+
+export const hasMark = (site: Site, plan: Plan, mark: Mark): boolean =>
+  marksOf(site, plan)?.includes(mark) ?? false;
+
+export const anyHasMark = ({ sites }: Pick<Survey, 'sites'>, plan: Plan, mark: Mark): boolean =>
+  sites.some((site) => hasMark(site, plan, mark));
+
+export const membersIn = ({ sites }: Pick<Survey, 'sites'>, { members }: Plan): Site[] =>
+  sites.filter((site) => members.some(({ name }) => name === site.name));

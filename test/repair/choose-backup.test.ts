@@ -1,0 +1,64 @@
+import { mkdirSync, truncateSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import type { Manifest } from '../../src/backup/take/manifest.ts';
+import { chooseBackup } from '../../src/repair/restore/choose-backup.ts';
+import { manifest } from '../fixtures/rehearsal.ts';
+import { temporaryFolder, written } from '../fixtures/snapshots.ts';
+
+const nowMs = Date.parse('2026-02-01T00:00:00Z');
+const nameOf = (day: number): string => `etcd-202601${day}T000000000Z-r5.db`;
+
+/** A file that only its manifest makes a backup. */
+function backup(folder: string, day: number, changes: Partial<Manifest> = {}): string {
+  const file = nameOf(day);
+  const own = {
+    file,
+    takenAt: `2026-01-${day}T00:00:00.000Z`,
+    sizeBytes: 4,
+    keys: 100,
+    clusterId: 'a',
+    sha256: '0'.repeat(64),
+  };
+  written(folder, JSON.stringify({ ...manifest, ...own, ...changes }), `${file}.json`);
+  return written(folder, 'data', file);
+}
+
+test('a folder means its newest backup, without subfolders', async () => {
+  using folder = temporaryFolder();
+  await expect(chooseBackup(folder.path, [], nowMs)).rejects.toThrow('has no backup');
+  backup(folder.path, 10, { clusterId: 'before a restore' });
+  const newest = backup(folder.path, 11, { keys: 50 });
+  mkdirSync(join(folder.path, 'before-restore'));
+  backup(join(folder.path, 'before-restore'), 12);
+  expect((await chooseBackup(folder.path, ['b', 'a'], nowMs)).path).toBe(newest);
+});
+
+test.each<[string, Partial<Manifest>, string[]]>([
+  ['is of the cluster b, not of a', { clusterId: 'b' }, ['a']],
+  ['is of the cluster b, not of a', { clusterId: 'b' }, []],
+  ['has only 49 keys', { keys: 49 }, ['a']],
+  ['may lack data', { survivor: true }, ['a']],
+  ['was taken in the future', { takenAt: '2026-03-01T00:00:00.000Z' }, ['a']],
+  ['has no valid manifest', { keys: 0.5 }, ['a']],
+])('names both backups if the newest one %s', async (doubt, changes, clusterIds) => {
+  using folder = temporaryFolder();
+  backup(folder.path, 10);
+  backup(folder.path, 11, changes);
+  await expect(chooseBackup(folder.path, clusterIds, nowMs)).rejects.toThrow(
+    new RegExp(`${nameOf(11)}, ${doubt}.* ${nameOf(10)}, with 100 keys`),
+  );
+});
+
+test('names both backups if the newest one is damaged or truncated', async () => {
+  using folder = temporaryFolder();
+  backup(folder.path, 10);
+  const newest = backup(folder.path, 11);
+  const both = (doubt: string) => new RegExp(`${nameOf(11)}, ${doubt}.* ${nameOf(10)}`);
+  const choice = await chooseBackup(folder.path, [], nowMs);
+  await expect(choice.verify()).rejects.toThrow(both('cannot be restored'));
+  truncateSync(newest, 2);
+  await expect(chooseBackup(folder.path, [], nowMs)).rejects.toThrow(
+    both('is missing or has another size'),
+  );
+});
