@@ -75,7 +75,7 @@ test('every command that messages build from values is accepted as it stands', a
 test('detects a command that would be refused', async () => {
   const [line = ''] = wholeCommands('advice`backup --on ${file} --into ${folder}`');
   expect(await refusal(line)).toContain('There is no flag `--into`');
-  expect(await refusal('restore')).toContain('needs `FILE`');
+  expect(await refusal('rehearse')).toContain('needs `FILE`');
 });
 
 test('messages do not put values into commands without quotes', () => {
