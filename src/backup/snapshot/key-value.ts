@@ -48,7 +48,7 @@ const wireTypes = [undefined, 2, 0, 0, 0, 2, 0];
 const longestVarint = 10;
 
 /** Exact up to 2^53, which no revision reaches. */
-function varint(bytes: Buffer, start: number): { value: number; next: number } | undefined {
+export function varint(bytes: Buffer, start: number): { value: number; next: number } | undefined {
   let value = 0;
   let scale = 1;
   for (let at = start; at < start + longestVarint; at += 1) {
