@@ -1,0 +1,22 @@
+/** Why acknowledged writes may be missing. */
+export type Doubt =
+  | { readonly code: 'no-log' | 'unknown-voters' | 'v2-data' }
+  | { readonly code: 'minority'; readonly read: number; readonly voters: number }
+  /** The entries after `reached` are known to exist, but cannot be applied. */
+  | { readonly code: 'gap'; readonly reached: number; readonly last: number }
+  | {
+      readonly code: 'histories';
+      readonly histories: readonly { readonly names: readonly string[]; readonly last: number }[];
+    }
+  /** A founding member never started in this history, so it may be a new one of the others. */
+  | { readonly code: 'began-anew' }
+  /** A member without its log helped to elect a leader that dropped entries of `others`. */
+  | { readonly code: 'blind-vote'; readonly name: string; readonly others: readonly string[] }
+  | { readonly code: 'other-backup'; readonly path: string; readonly revision: number }
+  | { readonly code: 'differs-from-log'; readonly name: string }
+  | {
+      readonly code: 'databases-differ';
+      readonly name: string;
+      readonly other: string;
+      readonly revision: number;
+    };
