@@ -88,6 +88,10 @@ export const commandGroups: Readonly<Record<string, Readonly<Record<string, List
     backup: listed('Take a verified backup of a cluster', () => import('./backup.ts')),
     'backup verify': listed('Verify a backup file', () => import('./backup/verify.ts')),
     recover: listed('Write back keys that were deleted by mistake', () => import('./recover.ts')),
+    rescue: listed(
+      'Rebuild a backup from the files of members that are down',
+      () => import('./rescue.ts'),
+    ),
     restore: listed('Restore a cluster from a backup, or undo that', () => import('./restore.ts')),
     'restore verify': listed(
       'Compare a restored cluster with its backup, key by key',

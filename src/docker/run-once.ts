@@ -12,10 +12,13 @@ export interface OneShot {
   /** `NAME=value` each. */
   readonly environment?: readonly string[];
   readonly user?: string;
+  readonly workingFolder?: string;
   /** Default: those of a probe, which belongs to no run. */
   readonly labels?: Readonly<Record<string, string>>;
   /** A tar that is extracted to `/` before the program starts. */
   readonly files?: Readable;
+  /** Gets the container after the program has ended, to copy files out of it. */
+  readonly collect?: (container: Docker.Container) => Promise<void>;
   /** After this time the container is removed, and the call fails. */
   readonly deadlineMs?: number;
   /** Aborting removes the container at once. */
@@ -42,6 +45,7 @@ export async function runOnce(engine: Engine, shot: OneShot): Promise<OneShotEnd
     Cmd: args,
     ...(shot.environment === undefined ? {} : { Env: [...shot.environment] }),
     ...(shot.user === undefined ? {} : { User: shot.user }),
+    ...(shot.workingFolder === undefined ? {} : { WorkingDir: shot.workingFolder }),
     // A single stream, without Docker's framing.
     Tty: true,
     Labels: shot.labels ?? { [labels.kind]: 'probe' },
@@ -59,6 +63,7 @@ export async function runOnce(engine: Engine, shot: OneShot): Promise<OneShotEnd
     const { StatusCode: status } = (await container.wait({ abortSignal })) as {
       StatusCode: number;
     };
+    await shot.collect?.(container);
     // As a stream: the client parses a complete response that looks like JSON.
     const log = await container.logs({ stdout: true, stderr: true, follow: true });
     return { status, output: (await text(log)).replaceAll('\r\n', '\n') };

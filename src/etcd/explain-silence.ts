@@ -37,13 +37,14 @@ export const howToRenew = `Renew its certificate: ${renewal}`;
 /** Tools issue all certificates at once, so members that were started again do not accept each other, either. */
 const allExpired = `The certificate in \`--cert\` has expired, and maybe those of the members, which then refuse each other. Renew each: ${renewal}.`;
 
-const restoreCopy =
-  'copy its `member/snap/db`, and restore that: `drill restore FILE --skip-hash-check`.';
+/** Needs neither a quorum nor a password. */
+export const rescueFiles =
+  'rebuild a backup from the data folders of the members with `drill rescue`, and restore that';
 
 /** Seen with 3.4.23 and 3.7.3: the port accepts connections, but nothing is said. */
-const withoutQuorum = `Check that etcd is running, and that this port is open. A member that was just started may not answer until it reaches a quorum: start the others, at the same addresses as before. If that does not help, read its log: their addresses in \`--initial-cluster\` may be wrong or link-local, or their peer certificates may have expired, be those of another member, or be for servers only. If all were just changed to \`https://\`, go back to \`http://\`, and change one at a time with \`etcdctl member update\`. If they are lost for good, or have new addresses, stop this one, ${restoreCopy}`;
+const withoutQuorum = `Check that etcd is running, and that this port is open. A member that was just started may not answer until it reaches a quorum: start the others, at the same addresses as before. If that does not help, read its log: their addresses in \`--initial-cluster\` may be wrong or link-local, or their peer certificates may have expired, be those of another member, or be for servers only. If all were just changed to \`https://\`, go back to \`http://\`, and change one at a time with \`etcdctl member update\`. If they are lost for good, or have new addresses, ${rescueFiles}.`;
 
-const refusedHere = `Check that etcd is running, and that it serves clients on this port. If it stops again, read its log. If its data is damaged, and neither another member nor a backup has it, ${restoreCopy}`;
+const refusedHere = `Check that etcd is running, and that it serves clients on this port. If it stops again, read its log. If its data is damaged, and the others have no quorum, ${rescueFiles}.`;
 
 const refused =
   'Check that etcd is running there, and that it serves clients on this port. By default it serves only its own machine: set `--listen-client-urls` and `--advertise-client-urls` to an address that others can reach.';

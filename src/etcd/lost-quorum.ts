@@ -3,7 +3,7 @@ import { type DrillError, messageOf } from '../lib/errors.ts';
 import { BrokenCluster } from './broken-cluster.ts';
 import type { EtcdTarget } from './client.ts';
 import { readMetrics } from './read-metrics.ts';
-import { explainSilence, type Silence, unansweredLogin } from './explain-silence.ts';
+import { explainSilence, rescueFiles, type Silence, unansweredLogin } from './explain-silence.ts';
 
 /** Like `explainSilence`. Logins fail on a member without a leader, so drill reads that from its metrics. */
 export async function explainUnanswered(silent: readonly Silence[]): Promise<DrillError> {
@@ -25,8 +25,7 @@ export function rescueFrom({
   flags = ['--endpoints', address],
 }: EtcdTarget): string {
   // Tokens need a leader.
-  if (credentials)
-    return `stop the member at ${address}, copy its \`member/snap/db\`, and restore that with \`--skip-hash-check\``;
+  if (credentials) return rescueFiles;
   const command = ['backup', '--from-survivor', ...flags, '--to', 'backups'].map(quoted).join(' ');
   return `take a backup with \`drill ${command}\`, and restore it`;
 }

@@ -9,7 +9,7 @@ const target = { member: 'm1', address: '10.0.0.1:2379' };
 test('a member that accepts connections but answers nobody may wait for a quorum', () => {
   for (const error of ['no connection within 3000 ms', 'no answer within 3000 ms'])
     expect(remedyFor({ target, error })).toMatch(
-      /start the others, at the same addresses as before.*wrong or link-local.*peer certificates may have expired, be those of another member.*lost for good, or have new addresses.*`member\/snap\/db`.*`drill restore FILE --skip-hash-check`/,
+      /start the others, at the same addresses as before.*wrong or link-local.*peer certificates may have expired, be those of another member.*lost for good, or have new addresses.*`drill rescue`/,
     );
 });
 
@@ -33,7 +33,7 @@ test('a port that others cannot reach may serve only its own machine', () => {
   expect(remedyAt('10.0.0.1:2379')).toContain('By default it serves only its own machine');
   // github.com/etcd-io/etcd/issues/12237
   expect(remedyAt('127.0.0.1:2379')).toMatch(
-    /read its log\. If its data is damaged.*`drill restore FILE --skip-hash-check`\.$/,
+    /read its log\. If its data is damaged.*`drill rescue`, and restore that\.$/,
   );
 });
 

@@ -245,7 +245,7 @@ test('without a quorum, the way out works with certificates, and with a password
   // etcd gives out tokens only with a leader.
   const credentials = { user: 'root', password: () => 'secret' };
   await expect(findMembers([{ ...target, credentials }], 0)).rejects.toThrow(
-    `If they are lost for good, stop the member at ${target.address}, copy its \`member/snap/db\``,
+    'If they are lost for good, rebuild a backup from the data folders of the members with `drill rescue`',
   );
 });
 

@@ -6,7 +6,7 @@ import type { Rehearsal } from '../../record/rehearsal.ts';
 import { readClusterState, readLeaseIds } from './cluster-state.ts';
 import { isUsualPrefix, type Kubernetes, kubernetesReader, prefixIn } from './kubernetes.ts';
 import { prefixCounter, type PrefixCounts } from './prefixes.ts';
-import { revisions } from './revisions.ts';
+import { revisions, type StoredRevision } from './revisions.ts';
 import { openSnapshotFile, type SnapshotFile, hashBytes } from './snapshot-file.ts';
 import { storedKeys } from './stored-keys.ts';
 
@@ -25,6 +25,8 @@ export interface OpenOptions {
   readonly prefixDepth?: number;
   /** Accept a raw copy of `member/snap/db`. */
   readonly skipHashCheck?: boolean;
+  /** Gets every revision, newest first. */
+  readonly visit?: (stored: StoredRevision) => void;
 }
 
 /**
@@ -33,12 +35,12 @@ export interface OpenOptions {
  */
 export async function openSnapshot(
   path: string,
-  { prefixDepth = usualPrefixDepth, skipHashCheck = false }: OpenOptions = {},
+  { prefixDepth = usualPrefixDepth, skipHashCheck = false, visit }: OpenOptions = {},
 ): Promise<SnapshotSummary> {
   using file = openSnapshotFile(path);
   if (file.isRaw && !skipHashCheck)
     throw new DrillError(
-      `${path} has no checksum: it is a raw copy of the database (\`member/snap/db\`), not a snapshot, so damaged values cannot be detected. Take a snapshot with \`etcdctl snapshot save\` or \`drill backup\`. If nothing else is left, accept it with \`--skip-hash-check\`.`,
+      `${path} has no checksum: it is a raw copy of the database (\`member/snap/db\`), not a snapshot, so damaged values cannot be detected. It may also lack the last writes: give the data folders of the members to \`drill rescue\`. If nothing else is left, accept it with \`--skip-hash-check\`.`,
     );
   const sha256 = await verifyHash(file);
   const state = readClusterState(file);
@@ -47,6 +49,7 @@ export async function openSnapshot(
     path,
     prefixDepth,
     state.members.map(({ name }) => name),
+    visit,
   );
   return {
     path,
@@ -77,6 +80,7 @@ async function summarize(
   path: string,
   prefixDepth: number,
   memberNames: readonly string[],
+  visit: OpenOptions['visit'],
 ) {
   const prefixes = prefixCounter(prefixDepth);
   const kubernetes = kubernetesReader();
@@ -93,7 +97,9 @@ async function summarize(
     revisions: 0,
     tombstones: 0,
   };
-  for (const { revision, isTombstone, isNewest, kv } of revisions(file)) {
+  for (const stored of revisions(file)) {
+    visit?.(stored);
+    const { revision, isTombstone, isNewest, kv } = stored;
     sums.revision = Math.max(sums.revision, revision);
     sums.revisions += 1;
     if (isTombstone) sums.tombstones += 1;

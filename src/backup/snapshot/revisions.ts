@@ -8,6 +8,8 @@ import type { SnapshotFile } from './snapshot-file.ts';
 /** A stored write: the state of its key from `revision` on. */
 export interface StoredRevision {
   readonly revision: number;
+  /** Among the writes of its transaction, from 0. */
+  readonly place: number;
   /** The key was deleted; `kv` has only its name. */
   readonly isTombstone: boolean;
   readonly kv: StoredKeyValue;
@@ -31,16 +33,17 @@ export function* revisions(file: SnapshotFile, last?: number): Generator<StoredR
     if ((!isTombstone && key.length !== revisionBytes) || !hasRevisionFormat(key))
       throw damaged(path, `0x${key.toString('hex')} in its bucket \`key\` is not a revision`);
     const revision = Number(key.readBigUInt64BE(0));
+    const place = key.readUInt32BE(revisionBytes - 4);
     const kv = decodeKeyValue(value);
     if (kv === undefined) throw damaged(path, `the record of revision ${revision} is unreadable`);
     // A restore with a bumped revision writes an empty record.
     if (kv.key.length === 0) {
-      yield { revision, isTombstone, kv, isNewest: false };
+      yield { revision, place, isTombstone, kv, isNewest: false };
       continue;
     }
     if (!isTombstone && kv.modRevision !== revision)
       throw damaged(path, `the record of revision ${revision} contains revision ${kv.modRevision}`);
-    yield { revision, isTombstone, kv, isNewest: met.add(fingerprint(kv.key)) };
+    yield { revision, place, isTombstone, kv, isNewest: met.add(fingerprint(kv.key)) };
   }
 }
 

@@ -8,7 +8,6 @@ import {
   type Stats,
 } from 'node:fs';
 import { join } from 'node:path';
-import { quoted } from '../../lib/advice.ts';
 import { DrillError, explained } from '../../lib/errors.ts';
 import { openDatabase, type Database } from './bolt/database.ts';
 import { beginsLikeMeta, metaBytes, pageSizes, parseMeta, type Meta } from './bolt/meta.ts';
@@ -52,12 +51,9 @@ function openRegular(path: string): number {
   const kind = kindOf(fstatSync(handle));
   if (kind === 'file') return handle;
   closeSync(handle);
-  const database = ['member/snap/db', 'snap/db', 'db']
-    .map((name) => join(path, name))
-    .find(existsSync);
-  if (database !== undefined)
+  if (['member/snap/db', 'snap/db', 'db'].some((name) => existsSync(join(path, name))))
     throw new DrillError(
-      `${path} is a data directory of etcd, not a snapshot. If you have no snapshot, stop this etcd, and name its database with \`--skip-hash-check\`: ${quoted(database)}`,
+      `${path} is a data directory of etcd, not a snapshot. Make a backup from the data directories of all members with \`drill rescue\`.`,
     );
   throw new DrillError(
     `${path} is ${kind}, not a snapshot: name the file that \`etcdctl snapshot save\` or \`drill backup\` wrote.`,

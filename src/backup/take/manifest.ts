@@ -56,12 +56,38 @@ export const manifestSchema = z.strictObject({
   alarms: z
     .array(z.strictObject({ memberId: z.string(), alarm: z.enum(['NOSPACE', 'CORRUPT']) }))
     .optional(),
+  /** Where `drill rescue` took the data from. */
+  rescued: z
+    .strictObject({
+      /** The member or backup whose database it began with; absent if the logs had everything. */
+      database: z.string().optional(),
+      /** The members whose logs were applied. */
+      logs: z.array(z.string()),
+      /** The index of the last entry that was applied. */
+      lastEntry: z.int(),
+      /** Why acknowledged writes may be missing, as codes; empty if none is. */
+      doubts: z.array(z.string()),
+      /** The replay was stopped at an earlier revision with `--until`. */
+      isPointInTime: z.literal(true).optional(),
+    })
+    .optional(),
 });
 export type Manifest = z.infer<typeof manifestSchema>;
 
 /** Whether a backup has everything that its cluster had acknowledged. */
-export const isWhole = ({ survivor, lostKeys, orphanedKeys }: Manifest): boolean =>
-  !survivor && !lostKeys && !orphanedKeys;
+export const isWhole = (manifest: Manifest): boolean => {
+  const { survivor, lostKeys, orphanedKeys, rescued } = manifest;
+  return !(
+    survivor ||
+    lostKeys ||
+    orphanedKeys ||
+    rescued?.doubts.length ||
+    isPointInTime(manifest)
+  );
+};
+
+/** Its data is older than its date, so it is never the newest backup of a folder. */
+export const isPointInTime = ({ rescued }: Manifest): boolean => rescued?.isPointInTime === true;
 
 export const manifestPath = (backup: string): string => `${backup}.json`;
 

@@ -100,7 +100,9 @@ export async function newestIntactOf(
 export function newestFinds(backups: readonly KeptBackup[], cluster: Omit<Identity, 'targets'>) {
   const { clusterId, revision, askedMs } = cluster;
   const [newest] = backups
-    .filter(({ manifest }) => manifest.clusterId === clusterId && !manifest.survivor)
+    .filter(
+      ({ manifest }) => manifest.clusterId === clusterId && !manifest.survivor && !manifest.rescued,
+    )
     .filter((backup) => takenMs(backup) <= askedMs)
     .toSorted((a, b) => takenMs(b) - takenMs(a));
   if (newest === undefined || isOfAnother(newest, revision, askedMs)) return undefined;

@@ -23,7 +23,8 @@ export async function removeLeftovers(folder: string, nowMs: number): Promise<st
     if ((isOurs && processExists(Number(pid))) || isFresh(join(folder, name), nowMs)) continue;
     // The manifest is renamed before the backup.
     await rm(manifestPath(join(folder, file)), { force: true });
-    await rm(join(folder, name), { force: true });
+    // A rescue works in a folder of such a name.
+    await rm(join(folder, name), { force: true, recursive: true });
     removed.push(name);
   }
   return removed;

@@ -4,7 +4,14 @@ import { join } from 'node:path';
 import { codeOf, DrillError, type ExitCode, explained, messageOf } from '../../lib/errors.ts';
 import { amount, count } from '../../lib/format.ts';
 import { openSnapshot } from '../snapshot/open-snapshot.ts';
-import { isWhole, manifestPath, readManifest, type Manifest, type Taken } from './manifest.ts';
+import {
+  isPointInTime,
+  isWhole,
+  manifestPath,
+  readManifest,
+  type Manifest,
+  type Taken,
+} from './manifest.ts';
 import { hasSameOrigin } from './same-origin.ts';
 
 /** A backup is removed if neither rule keeps it; without any rule, none is removed. */
@@ -56,10 +63,11 @@ const counted = (
     .filter(({ isComplete, manifest }) => isComplete && isWhole(manifest))
     .slice(0, Math.max(last, taken.manifest.survivor ? 1 : 0));
 
-/** The backups of the cluster up to `taken`, newest first. */
+/** The backups of the cluster up to `taken`, newest first. A point in time takes no place of one, and stays. */
 const earlier = (backups: readonly KeptBackup[], taken: Taken, nowMs: number): KeptBackup[] =>
   backups
     .filter(({ manifest }) => manifest.clusterId === taken.manifest.clusterId)
+    .filter(({ manifest }) => !isPointInTime(manifest))
     // A cluster that lost its data and began anew may have the same id: then older backups are all that is left.
     .filter(
       ({ manifest }) =>

@@ -73,7 +73,7 @@ function refuseLeader(answers: readonly Answer[]): void {
 
 /** Tokens need a leader. */
 export const noPassword =
-  'Without a quorum etcd accepts no password. Give no user (`--user`, ETCDCTL_USER or the cluster file), but the certificate of one such as root with `--cert` and `--key`. Or stop the member and copy its `member/snap/db`.';
+  'Without a quorum etcd accepts no password. Give no user (`--user`, ETCDCTL_USER or the cluster file), but the certificate of one such as root with `--cert` and `--key`. Or use `drill rescue`, which reads the files of the members.';
 
 /** Members that answer at the addresses in the member list. */
 async function otherMembers(answers: readonly Answer[]): Promise<Answer[]> {

@@ -1,3 +1,4 @@
+import { basename } from 'node:path';
 import type { Alarm } from '../../etcd/admin-answers.ts';
 import type { DataComparison } from '../../backup/take/compare-data.ts';
 import type { Manifest } from '../../backup/take/manifest.ts';
@@ -5,6 +6,7 @@ import { listed } from '../../lib/listed.ts';
 import { amount } from '../../lib/format.ts';
 
 export function backupLine(manifest: Manifest): string {
+  if (manifest.rescued) return rescuedLine(manifest);
   const { keys, revision, sizeBytes, member, clusterId, etcdVersion, survivor, silentMembers } =
     manifest;
   const lines = [
@@ -15,6 +17,28 @@ export function backupLine(manifest: Manifest): string {
     silentMembers && `${listed(silentMembers)} did not answer, and may have newer data on disk`,
   ];
   return lines.filter(Boolean).join('\n  ');
+}
+
+function rescuedLine(manifest: Manifest): string {
+  const { keys, revision, sizeBytes, clusterId, alarms = [], rescued } = manifest;
+  const lines = [
+    `${amount(keys, 'key')} at revision ${revision}, ${sizeText(sizeBytes)}, rescued from ${originText(manifest)} of cluster ${clusterId}${alarmText(alarms)}`,
+    rescued?.isPointInTime && 'it ends at a point in time: the cluster had later writes',
+    rescued?.doubts.length && `acknowledged writes may be missing (${rescued.doubts.join(', ')})`,
+  ];
+  return lines.filter(Boolean).join('\n  ');
+}
+
+/** `the database of m2 and the log of m1` */
+export function originText({ rescued }: Manifest): string {
+  const { database, logs = [] } = rescued ?? {};
+  const isBackup = database !== undefined && /\.(?:db|snap\w*)$/.test(database);
+  return [
+    database && (isBackup ? `the backup ${basename(database)}` : `the database of ${database}`),
+    logs.length > 0 && `the ${logs.length === 1 ? 'log' : 'logs'} of ${listed(logs)}`,
+  ]
+    .filter(Boolean)
+    .join(' and ');
 }
 
 /** Which other members have the data of the backup; nothing if there are none. */

@@ -61,7 +61,7 @@ function requireSound(backup: Backup): void {
   const { silentMembers, revision } = backup.manifest;
   if (silentMembers)
     throw new DrillError(
-      `${nothingRemoved}\n  Before you restore it, check the disks of ${listed(silentMembers)}: stop etcd there, copy \`member/snap/db\`, and run \`drill backup verify --skip-hash-check\` on the copy. If its revision is above ${revision}, restore the copy instead. If those disks are lost, restore this backup.`,
+      `${nothingRemoved}\n  Before you restore it, check the disks of ${listed(silentMembers)}: \`drill rescue\` reads the data folders of all members, and saves what they have beyond revision ${revision}. If those disks are lost, restore this backup.`,
       exitCode.inconclusive,
     );
 }

@@ -70,9 +70,9 @@ export async function datingBackups(
   isOther: (backup: KeptBackup) => Promise<boolean>,
 ): Promise<KeptBackup[]> {
   const withId = all.filter(({ manifest }) => manifest.clusterId === clusterId);
-  // Only the file tells whether a backup is of an earlier cluster, and a survivor may have lagged.
+  // Only the file tells whether a backup is of an earlier cluster, a survivor may have lagged, and a rescue is dated later.
   const alike = sinceItBegan(withId, to).filter(
-    ({ isComplete, manifest }) => isComplete && !manifest.survivor,
+    ({ isComplete, manifest }) => isComplete && !manifest.survivor && !manifest.rescued,
   );
   const own: KeptBackup[] = [];
   for (const backup of new Set(shownOf(log).flatMap(({ revision }) => around(revision, alike))))

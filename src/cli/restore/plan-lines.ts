@@ -190,7 +190,7 @@ const silentLines = (members: readonly string[]): string[] =>
   members.length === 0
     ? []
     : [
-        `  WARNING: ${visible(listed(members))} did not answer when this backup was taken, and may have newer data. If \`member/snap/db\` is left there, copy it, and restore the copy if \`${program()} backup verify COPY --skip-hash-check\` shows a higher revision`,
+        `  WARNING: ${visible(listed(members))} did not answer when this backup was taken, and may have newer data. If their files are left, run \`${program()} rescue\` first`,
       ];
 
 function promotedLines(plan: RestorePlan, { members }: SettledRestore['summary'], version: string) {

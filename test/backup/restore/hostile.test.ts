@@ -139,7 +139,7 @@ describe('rejects', () => {
     [
       'a snapshot without its hash',
       whole.subarray(0, -32),
-      '/backup.db has no checksum: it is a raw copy of the database (`member/snap/db`), not a snapshot, so damaged values cannot be detected. Take a snapshot with `etcdctl snapshot save` or `drill backup`. If nothing else is left, accept it with `--skip-hash-check`.',
+      '/backup.db has no checksum: it is a raw copy of the database (`member/snap/db`), not a snapshot, so damaged values cannot be detected. It may also lack the last writes: give the data folders of the members to `drill rescue`. If nothing else is left, accept it with `--skip-hash-check`.',
     ],
     ['a snapshot with a flipped bit in a meta page', flipped(pageBytes + 40), notWhatEtcdWrote],
     ['a snapshot with a flipped bit in a tree', flipped(7 * pageBytes + 1000), notWhatEtcdWrote],

@@ -28,7 +28,7 @@ describe('rejects what is not a snapshot', () => {
     mkdirSync(snap, { recursive: true });
     writeFileSync(join(snap, 'db'), '');
     await expect(openSnapshot(folder.path)).rejects.toThrow(
-      `${folder.path} is a data directory of etcd, not a snapshot. If you have no snapshot, stop this etcd, and name its database with \`--skip-hash-check\`: ${snap}/db`,
+      `${folder.path} is a data directory of etcd, not a snapshot. Make a backup from the data directories of all members with \`drill rescue\`.`,
     );
   });
 
@@ -67,7 +67,7 @@ describe('rejects what is not a snapshot', () => {
 
   test('a raw copy of the database, even if the file system padded it', async () => {
     const raw =
-      'FILE has no checksum: it is a raw copy of the database (`member/snap/db`), not a snapshot, so damaged values cannot be detected. Take a snapshot with `etcdctl snapshot save` or `drill backup`. If nothing else is left, accept it with `--skip-hash-check`.';
+      'FILE has no checksum: it is a raw copy of the database (`member/snap/db`), not a snapshot, so damaged values cannot be detected. It may also lack the last writes: give the data folders of the members to `drill rescue`. If nothing else is left, accept it with `--skip-hash-check`.';
     const database = whole.subarray(0, -32);
     expect(await refusalOf(database)).toBe(raw);
     expect(await refusalOf(Buffer.concat([database, Buffer.alloc(8 * pageBytes)]))).toBe(raw);

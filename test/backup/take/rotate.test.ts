@@ -46,6 +46,18 @@ const kept = (agedDays: number, over: Partial<KeptBackup> = {}): KeptBackup => (
   ...over,
 });
 
+test('a point in time is never the newest backup, takes no place of one, and stays', () => {
+  const rescued = { logs: ['m1'], lastEntry: 9, doubts: [] };
+  const past = kept(1, { manifest: manifest(1, { rescued: { ...rescued, isPointInTime: true } }) });
+  const [taken, older, oldest] = [
+    kept(0),
+    kept(2, { manifest: manifest(2, { rescued }) }),
+    kept(3),
+  ];
+  expect(newestBackup([past, older, oldest], nowMs)).toBe(older);
+  expect(expired([taken, past, older, oldest], taken, { last: 2 }, nowMs)).toEqual([oldest]);
+});
+
 describe('expired backups', () => {
   /** The first backup is the one just taken. */
   const names = (

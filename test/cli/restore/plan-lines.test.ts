@@ -164,7 +164,7 @@ test('names the members that did not answer when a survivor was backed up', () =
   const linesOf = (more: object): string[] =>
     planLines({ plan, summary, manifest: { ...manifest, ...more }, probed: [] }, flags);
   expect(linesOf({ survivor: true, silentMembers: ['m3', 'm5'] })).toContain(
-    '  WARNING: m3 and m5 did not answer when this backup was taken, and may have newer data. If `member/snap/db` is left there, copy it, and restore the copy if `drill backup verify COPY --skip-hash-check` shows a higher revision',
+    '  WARNING: m3 and m5 did not answer when this backup was taken, and may have newer data. If their files are left, run `drill rescue` first',
   );
   expect(linesOf({ survivor: true }).join()).not.toContain('did not answer');
 });

@@ -1,0 +1,153 @@
+import { once } from 'node:events';
+import { existsSync } from 'node:fs';
+import { mkdir, rename, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { Readable } from 'node:stream';
+import { text } from 'node:stream/consumers';
+import { describeMember } from '../../cluster/external/describe/describe-member.ts';
+import type { MemberDescription } from '../../cluster/external/describe/description.ts';
+import type { Place } from '../../cluster/external/identify-members.ts';
+import { runOnHost } from '../../cluster/external/ssh.ts';
+import { connectEngine } from '../../docker/connect-engine.ts';
+import { openClient } from '../../etcd/client.ts';
+import { allSettled } from '../../lib/all-settled.ts';
+import { quoted } from '../../lib/advice.ts';
+import { DrillError, messageOf } from '../../lib/errors.ts';
+import { openSnapshotFile } from '../snapshot/snapshot-file.ts';
+import { NotWritten, writeStream } from '../take/write-stream.ts';
+import { copyContainer, copyMember } from './copy-container.ts';
+import type { Source } from './read-folder.ts';
+import type { Surroundings } from './rescue.ts';
+
+/** A copy of the files of a member. That of an unreachable one is empty. */
+export interface Copied extends Source {
+  readonly state: 'running' | 'stopped' | 'unreachable';
+  readonly peerUrls?: readonly string[];
+}
+
+/** Copies the files of the members in a cluster file, whether or not they run. Throws if none can be reached. */
+export async function copyCluster(
+  places: readonly Place[],
+  { work, warn, signal }: Pick<Surroundings, 'work' | 'warn' | 'signal'>,
+): Promise<Copied[]> {
+  const failures: string[] = [];
+  const copy = async (place: Place, at: number): Promise<Copied> => {
+    const to = join(work, `member-${at}`);
+    try {
+      return await copyOne(place, to, { warn, signal });
+    } catch (error) {
+      signal?.throwIfAborted();
+      if (error instanceof NotWritten) throw error;
+      const name = place.host ?? place.container ?? place.target.member;
+      failures.push(`The files of ${name} were not read: ${messageOf(error)}`);
+      // A part of a log would look like a whole one.
+      await rm(to, { recursive: true, force: true });
+      await mkdir(to);
+      return { name, dataFolder: to, state: 'unreachable' };
+    }
+  };
+  const copies = await allSettled(places.map(copy));
+  if (failures.length === places.length)
+    throw new DrillError(
+      [...failures, 'Copy the data folders yourself, and name them instead of `--on`.'].join('\n'),
+    );
+  for (const failure of failures) warn(failure);
+  // Members with the default name are told apart by their place in the file.
+  return copies.map((each, at) =>
+    copies.some((other) => other !== each && other.name === each.name)
+      ? { ...each, name: `${each.name}-${at + 1}` }
+      : each,
+  );
+}
+
+/** The database of a running member changes while it is copied, so etcd is asked for a snapshot first. */
+async function copyOne(
+  place: Place,
+  to: string,
+  { warn, signal }: Pick<Surroundings, 'warn' | 'signal'>,
+): Promise<Copied> {
+  const member = await describeMember(place);
+  const { name, isRunning, peerUrls } = member;
+  const [snapshot, database] = [`${to}.db`, join(to, 'snap/db')];
+  const refusal = isRunning ? await saveSnapshot(place, snapshot, signal) : undefined;
+  const source = await copyFiles(member, to, signal);
+  if (isRunning && refusal === undefined) {
+    await mkdir(join(to, 'snap'), { recursive: true });
+    await rename(snapshot, database);
+  } else if (isRunning && !(await standsStill(member, to, signal))) {
+    warn(`The database of ${name} was not used: it keeps changing, and ${refusal}`);
+    await rm(database, { force: true });
+  }
+  return { ...source, state: isRunning ? 'running' : 'stopped', peerUrls };
+}
+
+/** Returns why not: a member without a quorum may not answer, or accept no password. */
+async function saveSnapshot(
+  { target }: Place,
+  path: string,
+  signal: AbortSignal | undefined,
+): Promise<string | undefined> {
+  await using client = openClient(target);
+  try {
+    await writeStream(client, path, signal);
+    return undefined;
+  } catch (error) {
+    if (error instanceof NotWritten || signal?.aborted) throw error;
+    return messageOf(error);
+  }
+}
+
+/** Whether a second copy of the database is at the same transaction as the first. */
+async function standsStill(
+  member: MemberDescription,
+  first: string,
+  signal: AbortSignal | undefined,
+): Promise<boolean> {
+  const second = `${first}-again`;
+  await copyFiles(member, second, signal);
+  const [before, after] = [first, second].map((folder) => transactionOf(join(folder, 'snap/db')));
+  await rm(second, { recursive: true });
+  return before === after;
+}
+
+function transactionOf(path: string): bigint | undefined {
+  if (!existsSync(path)) return undefined;
+  using file = openSnapshotFile(path);
+  return file.database.meta.transaction;
+}
+
+async function copyFiles(
+  member: MemberDescription,
+  to: string,
+  signal: AbortSignal | undefined,
+): Promise<Source> {
+  const { runner } = member;
+  if (runner.kind === 'container')
+    return copyContainer(await connectEngine({ env: process.env }), runner.container, member, to);
+  return copyMember(member, to, (folder) =>
+    Promise.resolve(Readable.from(tarOnHost(runner.host, folder, signal), { objectMode: false })),
+  );
+}
+
+/** Empty for a missing folder. Status 1 of `tar` says that a file grew meanwhile; other failures end the stream. */
+async function* tarOnHost(host: string, folder: string, signal: AbortSignal | undefined) {
+  const script = `[ -e ${quoted(folder)} ] || exit 0; cd ${quoted(folder)} || exit 2
+tar -chf - --exclude='*.tmp' --exclude='*.snap.db' . || [ $? = 1 ]`;
+  const child = runOnHost(host, `sh -c ${quoted(script)}`);
+  const { stdout, stderr } = child;
+  if (!stdout || !stderr) throw new Error('ssh has no pipes');
+  const ended = Promise.all([text(stderr), once(child, 'close')]);
+  try {
+    for await (const chunk of stdout) {
+      signal?.throwIfAborted();
+      yield chunk as Buffer;
+    }
+    const [said, [status]] = await ended;
+    if (status !== 0)
+      throw new DrillError(
+        `\`tar\` failed in ${folder} on ${host}: ${said.trim().split('\n')[0]}. If the disk is failing, copy it with \`ddrescue\`.`,
+      );
+  } finally {
+    child.kill();
+  }
+}

@@ -1,0 +1,109 @@
+import { readdirSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { DrillError, explained } from '../../lib/errors.ts';
+import { type Manifest, readManifest } from '../take/manifest.ts';
+import { verifyBackup } from '../take/verify-backup.ts';
+import { type Database, type Folder, isIntact, termAt } from './evidence.ts';
+import { type Head, headOf, putCollector } from './read-database.ts';
+import { isReplayed } from './replay/guest.ts';
+
+interface Candidate extends Head {
+  readonly manifest: Manifest | undefined;
+  readonly takenMs: number;
+}
+
+/**
+ * Reads the backups that matter, newest first: the newest one of the cluster, and the newest one up to `revision` that
+ * a log reaches, or else the oldest such one. `places` are files and folders; `warn` hears of damaged backups.
+ */
+export async function readBackups(
+  places: readonly string[],
+  folders: readonly Folder[],
+  revision: number | 'oldest',
+  warn: (message: string) => void,
+): Promise<Database[]> {
+  const candidates: Candidate[] = [];
+  for (const place of new Set(places)) candidates.push(...(await candidatesIn(place, folders)));
+  candidates.sort((a, b) => b.takenMs - a.takenMs);
+  const read = new Map<Candidate, Database | undefined>();
+  const readFirstIntact = async (some: readonly Candidate[]): Promise<void> => {
+    for (const candidate of some) {
+      if (!read.has(candidate)) read.set(candidate, await verified(candidate, warn));
+      if (read.get(candidate)) return;
+    }
+  };
+  const reached = candidates.filter((candidate) => isReached(candidate, folders));
+  await readFirstIntact(candidates);
+  await readFirstIntact(
+    revision === 'oldest'
+      ? reached.toReversed()
+      : reached.filter((candidate) => candidate.revision <= revision),
+  );
+  return candidates.flatMap((candidate) => read.get(candidate) ?? []);
+}
+
+/** A folder may contain anything, but a file that was named must be of use. */
+async function candidatesIn(place: string, folders: readonly Folder[]): Promise<Candidate[]> {
+  const paths = explained(
+    () => statSync(place).isDirectory() && readdirSync(place).filter(mayBeBackup),
+    (reason) => `Cannot read the backups in ${place}: ${reason}. Check \`--backup\`.`,
+  );
+  if (!paths) {
+    const candidate = await candidateAt(place);
+    if (isUsable(candidate, folders)) return [candidate];
+    throw new DrillError(
+      `${place} is not a snapshot that etcd took of this cluster. Name another one with \`--backup\`, or none.`,
+    );
+  }
+  const found = paths.map((name) => candidateAt(join(place, name)).catch(unlessSnapshot));
+  return (await Promise.all(found)).flat().filter((each) => isUsable(each, folders));
+}
+
+const mayBeBackup = (name: string): boolean => !/^\.|\.(?:json|part)$/.test(name);
+
+function unlessSnapshot(error: unknown): Candidate[] {
+  if (error instanceof DrillError) return [];
+  throw error;
+}
+
+async function candidateAt(path: string): Promise<Candidate> {
+  const head = headOf(path, path);
+  const manifest = await readManifest(path);
+  const takenMs = manifest ? Date.parse(manifest.takenAt) : statSync(path).mtimeMs;
+  return { ...head, manifest, takenMs };
+}
+
+/** The index in an earlier result of a rescue is not that of the cluster's log. */
+function isUsable(candidate: Candidate, folders: readonly Folder[]): boolean {
+  const { isBackup, manifest, members } = candidate;
+  if (!isBackup || manifest?.rescued || isReplayed(candidate)) return false;
+  return folders.some(({ log, database }) => {
+    if (manifest && log?.clusterId) return manifest.clusterId === log.clusterId;
+    const ids = [
+      log?.memberId,
+      ...(isIntact(database) ? database.members.map(({ id }) => id) : []),
+    ];
+    return members.some(({ id }) => ids.includes(id));
+  });
+}
+
+const isReached = ({ index, term }: Head, folders: readonly Folder[]): boolean =>
+  folders
+    .flatMap(({ log }) => log?.stretches ?? [])
+    .map((stretch) => termAt(stretch, index))
+    .some((logged) => logged !== undefined && (term === 0 || term === logged));
+
+async function verified(
+  head: Head,
+  warn: (message: string) => void,
+): Promise<Database | undefined> {
+  const { puts, visit } = putCollector();
+  try {
+    await verifyBackup(head.path, { visit });
+    return { ...head, puts };
+  } catch (error) {
+    if (!(error instanceof DrillError)) throw error;
+    warn(`A backup was not used. ${error.message}`);
+    return undefined;
+  }
+}

@@ -1,0 +1,69 @@
+import { setImmediate as breathe } from 'node:timers/promises';
+import { DrillError } from '../../lib/errors.ts';
+import { readClusterState } from '../snapshot/cluster-state.ts';
+import { Damaged } from '../snapshot/damaged.ts';
+import { revisions, type StoredRevision } from '../snapshot/revisions.ts';
+import { openSnapshotFile } from '../snapshot/snapshot-file.ts';
+import type { DamagedDatabase, Database } from './evidence.ts';
+import { hashOfPut } from './wal/entry.ts';
+
+/** Reads every page of a member's database. An error of this machine, such as a missing permission, is thrown. */
+export async function readDatabase(
+  name: string,
+  path: string,
+): Promise<Database | DamagedDatabase> {
+  let index: number | undefined;
+  try {
+    const head = headOf(name, path);
+    index = head.index;
+    using file = openSnapshotFile(path);
+    const { puts, visit } = putCollector();
+    let read = 0;
+    for (const stored of revisions(file)) {
+      visit(stored);
+      if ((read += 1) % 10_000 === 0) await breathe(); // Lets other work run, such as the renewal of leases.
+    }
+    return { ...head, isBackup: false, puts };
+  } catch (error) {
+    if (!(error instanceof DrillError) || error.cause !== undefined) throw error;
+    const damage = error instanceof Damaged ? error.detail : 'it is empty, cut off or overwritten';
+    return { damage, ...(index !== undefined && { index }) };
+  }
+}
+
+export type Head = Omit<Database, 'puts'> & { readonly path: string };
+
+/** What a few pages tell about a database. Throws a `DrillError` if those are damaged. */
+export function headOf(name: string, path: string): Head {
+  using file = openSnapshotFile(path);
+  const { consistentIndex, term, compactRevision, clusterVersion, version, members } =
+    readClusterState(file);
+  const [newest] = revisions(file);
+  return {
+    name,
+    path,
+    index: consistentIndex,
+    term,
+    isBackup: !file.isRaw,
+    transaction: Number(file.database.meta.transaction),
+    revision: Math.max(newest?.revision ?? 1, compactRevision),
+    compactRevision,
+    clusterVersion,
+    version,
+    members,
+  };
+}
+
+/** A revision with this fraction is still exact. */
+const placesPerRevision = 4096;
+
+/** Collects `Database.puts` from the revisions of a file. */
+export function putCollector() {
+  const puts = { revisions: [] as number[], hashes: [] as number[] };
+  const visit = ({ revision, place, isTombstone, kv }: StoredRevision): void => {
+    if (isTombstone || kv.key.length === 0 || place >= placesPerRevision) return;
+    puts.revisions.push(revision + place / placesPerRevision);
+    puts.hashes.push(hashOfPut(kv.key, kv.value));
+  };
+  return { puts, visit };
+}

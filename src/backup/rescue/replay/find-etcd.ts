@@ -1,0 +1,79 @@
+import minorOf from 'semver/functions/minor.js';
+import { findEngine } from '../../../docker/connect-engine.ts';
+import type { Announce, Engine, EtcdImage } from '../../../docker/engine.ts';
+import { resolveEtcdImage } from '../../../docker/images/resolve-etcd-image.ts';
+import { hasProgram, runProgram } from '../../../docker/setup/run-program.ts';
+import { releaseToChoose } from '../../../etcd/releases/releases.ts';
+import { DrillError } from '../../../lib/errors.ts';
+import { imageOfMinor } from '../../rehearse/image-of-minor.ts';
+import { listedIn } from '../judge/chain.ts';
+import type { Replay } from './data-folder.ts';
+
+/** The etcd that applies entries: a program of this machine, or an image. */
+export type Etcd =
+  | { readonly kind: 'program'; readonly path: string; readonly version: string }
+  | {
+      readonly kind: 'image';
+      readonly engine: Engine;
+      readonly reference: string;
+      readonly version: string;
+    };
+
+export interface EtcdChoice {
+  /** As in `--etcd`. */
+  readonly image?: string | undefined;
+  readonly program?: string | undefined;
+  readonly announce: Announce;
+}
+
+/** Chooses, in this order: what the user named, an `etcd` of the cluster's minor version in PATH, an image of that. */
+export async function findEtcd(replay: Replay, choice: EtcdChoice): Promise<Etcd> {
+  const { image, program } = choice;
+  const minor = minorFor(replay);
+  if (program !== undefined) return requireRecent(await programAt(program), minor);
+  const local = image === undefined && hasProgram('etcd') ? await programAt('etcd') : undefined;
+  if (local && minorOf(local.version) === minor) return local;
+  const found = await findEngine({ env: process.env });
+  // This may be the host of a real cluster, where drill installs nothing.
+  if (found.state === 'none')
+    throw new DrillError(
+      `${found.slow ?? 'No Docker Engine is running on this machine.'} Name a program of etcd 3.${minor} with \`--etcd-program FILE\`, or copy the folders to a machine with Docker.`,
+    );
+  const { reference, version } = await imageFor(found.engine, minor, choice);
+  return requireRecent({ kind: 'image', engine: found.engine, reference, version }, minor);
+}
+
+/** The lowest minor version that reads the database and all entries; 0 if they do not tell. */
+function minorFor({ base, entries }: Replay): number {
+  const later = listedIn(entries, ({ notices }) => notices).map(({ version }) => version ?? '');
+  const versions = [base.version, base.clusterVersion, ...later].filter(Boolean);
+  return Math.max(0, ...versions.map((version) => minorOf(version)));
+}
+
+async function programAt(path: string): Promise<Etcd> {
+  const answer = await runProgram(path, ['--version'], { signal: AbortSignal.timeout(10_000) });
+  const [, version] = /^etcd Version: (\d+\.\d+\.\d+)/m.exec(answer) ?? [];
+  if (version !== undefined) return { kind: 'program', path, version };
+  throw new DrillError(
+    `\`${path} --version\` said "${answer.trim()}". Name the program \`etcd\` with \`--etcd-program\`.`,
+  );
+}
+
+async function imageFor(
+  engine: Engine,
+  minor: number,
+  { image, announce }: EtcdChoice,
+): Promise<EtcdImage> {
+  const context = { engine, announce, mayInstall: false } as const;
+  if (image !== undefined || minor === 0) return resolveEtcdImage({ ...context, request: image });
+  const atHand = await imageOfMinor(context, minor);
+  if (atHand.kind === 'found') return atHand.value;
+  return resolveEtcdImage({ ...context, request: releaseToChoose(minor, { members: [] }) });
+}
+
+function requireRecent(etcd: Etcd, minor: number): Etcd {
+  if (minorOf(etcd.version) >= minor) return etcd;
+  throw new DrillError(
+    `The cluster ran etcd 3.${minor}, and etcd ${etcd.version} cannot apply its log. Name etcd 3.${minor} with \`--etcd\` or \`--etcd-program\`.`,
+  );
+}

@@ -1,0 +1,83 @@
+import { resolve } from 'node:path';
+import { execa } from 'execa';
+import { saveFiles, tarOf } from '../../../docker/folder-tar.ts';
+import { type OneShot, type OneShotEnd, runOnce } from '../../../docker/run-once.ts';
+import { databaseIn } from './data-folder.ts';
+import type { Etcd } from './find-etcd.ts';
+import { guestUrl } from './guest.ts';
+
+export interface Run {
+  readonly folder: string;
+  /** How many the database lists: since 3.6, etcd does not start with more than it allows. */
+  readonly learners: number;
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** Runs etcd in a data folder until it exits. It listens only on sockets in that folder. */
+export async function runEtcd(etcd: Etcd, run: Run): Promise<OneShotEnd> {
+  const { folder, signal } = run;
+  const settings = settingsOf(run);
+  if (etcd.kind === 'program') {
+    const program = etcd.path.includes('/') ? resolve(etcd.path) : etcd.path;
+    const { exitCode, stderr } = await execa(program, {
+      cwd: folder,
+      // The variables of a real member must not reach it.
+      extendEnv: false,
+      env: { PATH: process.env['PATH'] ?? '', ...settings },
+      reject: false,
+      timeout: withinMs,
+      ...(signal && { cancelSignal: signal }),
+    });
+    signal?.throwIfAborted();
+    return { status: exitCode ?? -1, output: stderr };
+  }
+  const { engine, reference } = etcd;
+  return runOnce(engine, {
+    image: reference,
+    command: ['etcd'],
+    workingFolder: inside,
+    environment: Object.entries(settings).map((setting) => setting.join('=')),
+    ...(engine.location.kind === 'local' ? mounted(folder, engine.unprivileged) : copied(folder)),
+    deadlineMs: withinMs,
+    ...(signal && { signal }),
+  });
+}
+
+const withinMs = 3_600_000;
+
+/** As variables, because each version ignores those that it does not know. */
+const settingsOf = ({ learners }: Run): Record<string, string> => ({
+  ETCD_DATA_DIR: '.',
+  ETCD_LISTEN_PEER_URLS: guestUrl,
+  ETCD_LISTEN_CLIENT_URLS: 'unix://client:0',
+  ETCD_ADVERTISE_CLIENT_URLS: 'unix://client:0',
+  ETCD_QUOTA_BACKEND_BYTES: '-1',
+  ETCD_SNAPSHOT_COUNT: '1000000000',
+  ETCD_MAX_LEARNERS: String(Math.max(1, learners)),
+  ETCD_UNSAFE_NO_FSYNC: 'true',
+  ETCD_LOGGER: 'zap',
+  ETCD_LOG_LEVEL: 'error',
+  // etcd calls the members in its database. Nothing can listen on this port.
+  HTTP_PROXY: 'http://127.0.0.1:0',
+  HTTPS_PROXY: 'http://127.0.0.1:0',
+});
+
+const inside = '/replay';
+
+// SELinux keeps containers from the host's files.
+const confined = { CapDrop: ['ALL'], SecurityOpt: ['no-new-privileges', 'label=disable'] };
+
+const mounted = (folder: string, isRootless: boolean): Partial<OneShot> => ({
+  // In a rootless engine, root is the user who runs it.
+  user: isRootless ? '0:0' : `${process.getuid?.() ?? 0}:${process.getgid?.() ?? 0}`,
+  hostConfig: { ...confined, Mounts: [{ Type: 'bind', Source: resolve(folder), Target: inside }] },
+});
+
+/** For an engine that does not see the files of this machine. */
+const copied = (folder: string): Partial<OneShot> => ({
+  user: '0:0',
+  hostConfig: confined,
+  files: tarOf(folder, inside),
+  collect: async (container) =>
+    saveFiles(await container.getArchive({ path: databaseIn(inside) }), () => databaseIn(folder)),
+});

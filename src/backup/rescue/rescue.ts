@@ -1,0 +1,164 @@
+import { mkdir, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { DrillError, exitCode, explained } from '../../lib/errors.ts';
+import { count } from '../../lib/format.ts';
+import { Damaged } from '../snapshot/damaged.ts';
+import { openSnapshot, type SnapshotSummary } from '../snapshot/open-snapshot.ts';
+import type { Taken } from '../take/manifest.ts';
+import { partPath } from '../take/part-files.ts';
+import { nameOf } from '../take/take-backup.ts';
+import type { Database, Evidence, Folder } from './evidence.ts';
+import { sharedPuts } from './judge/databases.ts';
+import type { Doubt } from './judge/doubt.ts';
+import { judge, type Judgement, reachOf, type Route } from './judge/judge.ts';
+import { type Deletions, readPast, replayUntil } from './point-in-time.ts';
+import { readBackups } from './read-backups.ts';
+import { putCollector } from './read-database.ts';
+import { readFolder, type Source } from './read-folder.ts';
+import type { Replay } from './replay/data-folder.ts';
+import type { Etcd } from './replay/find-etcd.ts';
+import { type Workplace, replay, ReplayFailed } from './replay/replay.ts';
+import { saveBackup } from './save-backup.ts';
+
+export interface Surroundings {
+  /** An empty folder on the disk of `to`: see `withWorkFolder`. */
+  readonly work: string;
+  /** Finds an etcd for these entries. */
+  readonly etcdFor: (replay: Replay) => Promise<Etcd>;
+  readonly warn: (message: string) => void;
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** What was read, and what follows from it. */
+export interface Examined extends Evidence {
+  readonly judgement: Judgement;
+}
+
+export interface Rescued extends Taken {
+  /** Why acknowledged writes may be missing. */
+  readonly doubts: readonly Doubt[];
+  /** Only with `until`. */
+  readonly past?: Deletions;
+}
+
+/** Creates a private folder for copies, and removes it after `use`. What `kill -9` leaves is for `removeLeftovers`. */
+export async function withWorkFolder<T>(to: string, use: (work: string) => Promise<T>): Promise<T> {
+  const work = partPath(to, nameOf(new Date().toISOString(), 0));
+  try {
+    await mkdir(work, { mode: 0o700 });
+    return await use(work);
+  } finally {
+    await rm(work, { recursive: true, force: true });
+  }
+}
+
+/** Reads the members and the backups that matter for a replay up to `revision`. */
+export async function examine(
+  sources: readonly Source[],
+  backupPlaces: readonly string[],
+  revision: number | 'oldest',
+  { warn, signal }: Pick<Surroundings, 'warn' | 'signal'>,
+): Promise<Examined> {
+  const folders: Folder[] = [];
+  for (const source of sources) folders.push(await readFolder(source, signal));
+  const backups = await readBackups(backupPlaces, folders, revision, warn);
+  return { folders, backups, judgement: judge({ folders, backups }) };
+}
+
+/** Saves the best backup that can be rebuilt, or the one at the revision `until`. Throws exit code 1 if there is none. */
+export function rescue(
+  examined: Examined,
+  { to, until }: { readonly to: string; readonly until?: number | undefined },
+  surroundings: Surroundings,
+): Promise<Rescued> {
+  const { routes, witnesses, commit } = examined.judgement;
+  const early = routes.filter(({ base }) => base.revision <= (until ?? Infinity));
+  if (routes.length > 0 && early.length === 0) throw tooEarly(routes, until);
+  return byFirstThatWorks(early, examined, surroundings, async (route, place) => {
+    const past = until === undefined ? undefined : await readPast(route, place);
+    const { path, applied } =
+      past && until !== undefined
+        ? await replayUntil(until, route, past, place)
+        : { path: await replay(route, place), applied: route };
+    const summary = await verify(path, applied, witnesses);
+    // What may be missing at the end of the log comes after a committed entry.
+    const isSettled = past !== undefined && reachOf(applied) <= commit;
+    const doubts = route.doubts.filter(({ code }) => !isSettled || !aboutTheEnd.has(code));
+    surroundings.signal?.throwIfAborted();
+    const result = { summary, applied, doubts, isPointInTime: past !== undefined };
+    const saved = await saveBackup(result, examined, place.etcd.version, to);
+    return { ...saved, doubts, ...(past && { past: past.summary }) };
+  });
+}
+
+const aboutTheEnd = new Set<Doubt['code']>(['minority', 'unknown-voters', 'gap']);
+
+/** The large deletions from the oldest database on that the log reaches. */
+export async function listDeletions(
+  examined: Examined,
+  surroundings: Surroundings,
+): Promise<Deletions> {
+  const routes = examined.judgement.routes.toSorted(
+    (a, b) => reachOf(b) - reachOf(a) || a.base.index - b.base.index,
+  );
+  const { summary } = await byFirstThatWorks(routes, examined, surroundings, readPast);
+  return summary;
+}
+
+/** Tries each database once, with the best log for it. */
+async function byFirstThatWorks<T>(
+  routes: readonly Route[],
+  { backups }: Evidence,
+  { work, etcdFor, warn, signal }: Surroundings,
+  use: (route: Route, place: Workplace) => Promise<T>,
+): Promise<T> {
+  for (const route of routes) {
+    if (routes.find(({ base }) => base === route.base) !== route) continue;
+    const place = { etcd: await etcdFor(route), folder: join(work, 'replay'), signal };
+    try {
+      return await explained(
+        () => use(route, place),
+        (reason) =>
+          `Could not rebuild the data in ${work}: ${reason}. Check that its disk has room for a copy of the database and the log, or choose another with \`--to\`.`,
+      );
+    } catch (error) {
+      if (!(error instanceof ReplayFailed || error instanceof Damaged)) throw error;
+      const why = error instanceof Damaged ? error.detail : error.message;
+      warn(`The replay from ${route.base.name || 'an empty database'} failed: ${why}`);
+    }
+  }
+  const next = backups[0]
+    ? `What is left is the backup ${backups[0].name}: restore that.`
+    : 'Name a backup with `--backup`, or the folders of more members.';
+  const why =
+    routes.length > 0
+      ? 'every replay failed'
+      : 'no member has a usable database, and no log reaches back to a backup';
+  throw new DrillError(`Nothing can be saved: ${why}. ${next}`, exitCode.violated);
+}
+
+/** Reads the whole result. It must have what each sound database had after the same entries. */
+async function verify(
+  path: string,
+  applied: Replay,
+  witnesses: readonly Database[],
+): Promise<SnapshotSummary> {
+  const { puts, visit } = putCollector();
+  const summary = await openSnapshot(path, { skipHashCheck: true, visit });
+  for (const witness of witnesses.filter(({ index }) => index <= reachOf(applied))) {
+    const differing = sharedPuts(witness, { puts }).find(({ own, other }) => own !== other);
+    if (differing || witness.revision > summary.revision)
+      throw new ReplayFailed(
+        `its result differs from ${witness.name} at revision ${Math.floor(differing?.revision ?? witness.revision)}`,
+      );
+  }
+  return summary;
+}
+
+function tooEarly(routes: readonly Route[], until: number | undefined): DrillError {
+  const oldest = Math.min(...routes.map(({ base }) => base.revision));
+  return new DrillError(
+    `The oldest database that the logs reach is at revision ${count(oldest)}, after \`--until ${until}\`. Name an older backup with \`--backup\`. If the cluster runs and has not compacted that revision, use \`drill recover\`.`,
+    exitCode.violated,
+  );
+}

@@ -1,0 +1,112 @@
+import { copyCluster } from '../backup/rescue/copy-cluster.ts';
+import { findEtcd } from '../backup/rescue/replay/find-etcd.ts';
+import {
+  examine,
+  listDeletions,
+  rescue,
+  type Surroundings,
+  withWorkFolder,
+} from '../backup/rescue/rescue.ts';
+import { removeLeftovers } from '../backup/take/part-files.ts';
+import { readClusterFile } from '../cluster/external/cluster-file.ts';
+import { printSteps } from '../docker/setup/print-steps.ts';
+import { DrillError, exitCode } from '../lib/errors.ts';
+import { privateFolder } from '../lib/private-folder.ts';
+import { command, json } from './command.ts';
+import { flag } from './flag.ts';
+import type { FlagValues } from './flags.ts';
+import { interruptSignal } from './interrupt.ts';
+import { nextLines } from './rescue/next-lines.ts';
+import { deletionLines, resultLines } from './rescue/result-lines.ts';
+import { memberRows, tableLines } from './rescue/member-table.ts';
+import { sourcesIn } from './rescue/sources.ts';
+import { print, say, warnings } from './screen.ts';
+import { writableFolder } from './writable-folder.ts';
+
+const flags = {
+  folders: flag.arguments('FOLDER', 'Copies of the data folders of the members'),
+  on: flag.text('FILE', 'Read the members in this file of `drill attach --save`'),
+  to: flag.text('DIR', 'Write the backup to DIR, and use the backups there', { required: true }),
+  backup: flag.list('PATH', 'Also use this backup, or the backups in this folder'),
+  'wal-dir': flag.list('FOLDER=DIR', 'Read the log of the member in FOLDER from DIR'),
+  until: flag.integer({ min: 1, max: Number.MAX_SAFE_INTEGER }, 'Stop the replay at this revision'),
+  deletions: flag.switch('Only list the large deletions in the log, with their revisions'),
+  etcd: flag.text('VERSION', "Replay in this image instead of one of the cluster's version"),
+  'etcd-program': flag.text('FILE', 'Replay with this program of etcd, without Docker'),
+  json,
+} as const;
+
+export default command({
+  flags,
+  examples: {
+    'rescue --on prod.yaml --to backups': 'Get the data of a cluster that does not start',
+    'rescue m1 m2 m3 --to backups': 'The same from copies of its data folders',
+    'rescue --on prod.yaml --to backups --until 90210': 'Get the data as it was at one revision',
+  },
+  notes: [
+    'It only reads the members. etcd applies their write-ahead logs to a copy of a database, which may be an older backup.',
+    'DIR needs room for one database and one log; with `--on`, also for the files of all members.',
+  ],
+  exitCodes: {
+    0: 'A backup was saved, and no acknowledged write is missing',
+    1: 'Nothing can be saved',
+    2: 'The best possible backup was saved, but acknowledged writes may be missing',
+    3: 'The files could not be read, or no etcd was found for the replay',
+  },
+  run: async (given) => {
+    refuseConflicts(given);
+    const to = writableFolder(given.to, '--to', privateFolder);
+    const signal = interruptSignal({
+      doing: 'removing the copies',
+      left: 'a rescue or a backup in an hour or later removes the copies',
+    });
+    const announce = printSteps(process.stderr);
+    const choice = { image: given.etcd, program: given['etcd-program'], announce };
+    await removeLeftovers(to, Date.now());
+    return withWorkFolder(to, (work) =>
+      perform(given, {
+        work,
+        signal,
+        etcdFor: (replay) => findEtcd(replay, choice),
+        warn: (message) => void warnings.write(`drill: Warning: ${message}\n`),
+      }),
+    );
+  },
+});
+
+type Given = FlagValues<typeof flags>;
+
+function refuseConflicts(given: Given): void {
+  if (given.folders.length === 0 && given.on === undefined)
+    throw new DrillError(
+      'Name the data folders of the members, or their cluster file with `--on`.',
+    );
+  if (given.etcd !== undefined && given['etcd-program'] !== undefined)
+    throw new DrillError('`--etcd` and `--etcd-program` both name what replays: choose one.');
+  if (given.deletions && given.until !== undefined)
+    throw new DrillError('`--deletions` saves nothing, and `--until` lists them, too: choose one.');
+}
+
+async function perform(given: Given, surroundings: Surroundings): Promise<number> {
+  const { to, until } = given;
+  const copies =
+    given.on === undefined
+      ? []
+      : await copyCluster(await readClusterFile(given.on, process.env), surroundings);
+  const sources = [...copies, ...sourcesIn(given.folders, given['wal-dir'])];
+  const revision = given.deletions ? 'oldest' : (until ?? Infinity);
+  const examined = await examine(sources, [to, ...given.backup], revision, surroundings);
+  const members = memberRows(examined, new Map(copies.map(({ name, state }) => [name, state])));
+  if (!given.json) say(...tableLines(members), '');
+  if (given.deletions) {
+    const listed = await listDeletions(examined, surroundings);
+    if (given.json) print(JSON.stringify({ members, ...listed }, null, 2));
+    else say(...deletionLines(listed));
+    return exitCode.held;
+  }
+  const rescued = await rescue(examined, { to, until }, surroundings);
+  if (given.json) print(JSON.stringify({ members, ...rescued }, null, 2));
+  else
+    say(...resultLines(rescued, examined), '', ...nextLines(rescued, examined, copies, given.on));
+  return rescued.doubts.length > 0 ? exitCode.inconclusive : exitCode.held;
+}

@@ -1,0 +1,78 @@
+import { basename } from 'node:path';
+import { type Folder, isIntact, lastOf, type Log } from '../../backup/rescue/evidence.ts';
+import type { Judgement } from '../../backup/rescue/judge/judge.ts';
+import type { Standing } from '../../backup/rescue/judge/standing.ts';
+import type { Examined } from '../../backup/rescue/rescue.ts';
+import { count } from '../../lib/format.ts';
+
+/** What was found of one member or backup. */
+export interface Row {
+  readonly name: string;
+  /** Only with `--on`. */
+  readonly state?: string;
+  /** Of the log of a member. */
+  readonly standing?: Standing;
+  readonly database: string;
+  readonly log: string;
+}
+
+export function memberRows(
+  { folders, backups, judgement }: Examined,
+  states?: ReadonlyMap<string, string>,
+): Row[] {
+  const members = folders.map(({ name, database, log }): Row => {
+    const standing = judgement.standings.get(name) ?? 'missing';
+    const state = states?.get(name);
+    return {
+      name,
+      ...(state && { state }),
+      standing,
+      database: databaseText(database, judgement),
+      log: log ? logText(log, standing, judgement) : 'missing',
+    };
+  });
+  const others = backups.map((backup) => ({
+    name: basename(backup.name),
+    database: databaseText(backup, judgement),
+    log: '–',
+  }));
+  return [...members, ...others];
+}
+
+function databaseText(database: Folder['database'], { witnesses }: Judgement): string {
+  if (database === undefined) return 'missing';
+  if (!isIntact(database)) return `damaged: ${database.damage}`;
+  const revision = `revision ${count(database.revision)}`;
+  return witnesses.includes(database) ? `whole, ${revision}` : `${revision}, does not fit the log`;
+}
+
+function logText(log: Log, standing: Standing, { voters }: Judgement): string {
+  const [first, last] = [log.stretches[0], log.stretches.at(-1)];
+  const end = last && lastOf(last);
+  const entries =
+    first && end && `entries ${count(first.first)} to ${count(end.index)}, term ${end.term}`;
+  const remarks: Record<Standing, string | false | undefined> = {
+    whole: voters.length > 0 && !voters.includes(log.memberId) && 'not a voter',
+    missing: false,
+    damaged:
+      log.damage && `damaged at byte ${count(log.damage.offset)} of ${basename(log.damage.file)}`,
+    short: 'its end is lost',
+    anew: 'created anew on an empty disk',
+    'other-history': 'another history',
+    unrelated: 'nothing in common with the best log',
+  };
+  return [entries, remarks[standing]].filter(Boolean).join('; ');
+}
+
+export function tableLines(rows: readonly Row[]): string[] {
+  const hasStates = rows.some(({ state }) => state !== undefined);
+  const all = [{ name: '', state: 'state', database: 'database', log: 'log' }, ...rows];
+  const cells = all.map(({ name, state = '', database, log }) =>
+    hasStates ? [name, state, database, log] : [name, database, log],
+  );
+  const widthOf = (column: number): number =>
+    Math.max(...cells.map((row) => row[column]?.length ?? 0));
+  return cells.map((row) =>
+    `  ${row.map((cell, column) => cell.padEnd(widthOf(column))).join('  ')}`.trimEnd(),
+  );
+}

@@ -1,0 +1,68 @@
+import type { Doubt } from '../../backup/rescue/judge/doubt.ts';
+import { type Deletions, largeDeletionKeys } from '../../backup/rescue/point-in-time.ts';
+import type { Examined, Rescued } from '../../backup/rescue/rescue.ts';
+import { isPointInTime } from '../../backup/take/manifest.ts';
+import { quoted } from '../../lib/advice.ts';
+import { amount, count } from '../../lib/format.ts';
+import { listed } from '../../lib/listed.ts';
+import { alarmText, originText } from '../backup/backup-lines.ts';
+
+export function resultLines(rescued: Rescued, { judgement }: Examined): string[] {
+  const { path, manifest, doubts, past } = rescued;
+  const { read, voters } = judgement;
+  const known = isPointInTime(manifest)
+    ? [`  ✓ It has every write up to revision ${count(manifest.revision)}, and no later one`]
+    : [
+        `  ✓ No acknowledged write is missing: the logs of ${read} of ${amount(voters.length, 'voter')} were read`,
+        '    That assumes disks that honor fsync, and files copied after the last write.',
+      ];
+  return [
+    ...(past ? [...deletionLines(past), ''] : []),
+    `  ✓ Rebuilt revision ${count(manifest.revision)} from ${originText(manifest)}`,
+    ...(doubts.length === 0 ? known : doubts.map((doubt) => `  ? ${doubtText(doubt)}`)),
+    `saved ${path}${alarmText(manifest.alarms ?? [])}`,
+  ];
+}
+
+function doubtText(doubt: Doubt): string {
+  switch (doubt.code) {
+    case 'no-log':
+      return 'The last writes may be missing: no member has a usable log. If etcd ran with `--wal-dir`, name those folders.';
+    case 'unknown-voters':
+      return 'The last writes may be missing: nothing says which members were voters.';
+    case 'minority':
+      return `The last writes may be missing: whole logs were read of only ${doubt.read} of ${amount(doubt.voters, 'voter')}. If another member has its files, add them.`;
+    case 'gap':
+      return `Entries ${count(doubt.reached + 1)} to ${count(doubt.last)} are missing: no log leads to them from a database. Add a newer backup with \`--backup\`, or more members.`;
+    case 'v2-data':
+      return 'The keys of the v2 API are missing: no backup can contain them.';
+    case 'histories': {
+      const each = doubt.histories.map(
+        ({ names, last }) => `${listed(names)} up to entry ${count(last)}`,
+      );
+      return `The logs have different histories: ${each.join('; ')}. The backup has only the first. To save another, name only its members.`;
+    }
+    case 'began-anew':
+      return 'This may be a new cluster with the old ids: one of its first members never started in it. If etcd was started on empty disks, look for the old folders or a backup.';
+    case 'blind-vote':
+      return `Writes may be missing: ${doubt.name} voted after it had lost its disk, and the new leader dropped entries of ${listed(doubt.others)}. Compare with a rescue from only those folders.`;
+    case 'other-backup':
+      return `The logs do not lead up to the backup ${doubt.path} (revision ${count(doubt.revision)}): they are outdated, or the cluster began anew. That backup may be the better one.`;
+    case 'differs-from-log':
+      return `Values may be wrong: the database of ${doubt.name} has a write that the log lacks. Add a backup with \`--backup\`, or more members.`;
+    case 'databases-differ':
+      return `Values may be wrong: ${doubt.name} and ${doubt.other} differ at revision ${count(doubt.revision)}. Add a backup with \`--backup\`, or more members.`;
+  }
+}
+
+export function deletionLines({ deletions, firstRevision, lastRevision }: Deletions): string[] {
+  const span = `between revisions ${count(firstRevision)} and ${count(lastRevision)}`;
+  if (deletions.length === 0) return [`No deletion of ${largeDeletionKeys} or more keys ${span}.`];
+  return [
+    `Large deletions ${span}:`,
+    ...deletions.map(
+      ({ revision, keys, prefix }) =>
+        `  revision ${revision}: ${amount(keys, 'key')}${prefix && ` that begin with ${quoted(prefix)}`}; \`--until ${revision - 1}\` has them`,
+    ),
+  ];
+}

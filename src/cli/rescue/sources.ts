@@ -1,0 +1,17 @@
+import type { Source } from '../../backup/rescue/read-folder.ts';
+import { DrillError } from '../../lib/errors.ts';
+
+/** The members in copied folders, named as they were typed. `logs` are the values of `--wal-dir`. */
+export function sourcesIn(folders: readonly string[], logs: readonly string[]): Source[] {
+  const names = [...new Set(folders.map((path) => path.replace(/(?<=.)\/+$/, '')))];
+  const logFolders = new Map(logs.map((pair) => splitLog(pair, names)));
+  return names.map((name) => ({ name, dataFolder: name, logFolder: logFolders.get(name) }));
+}
+
+function splitLog(pair: string, names: readonly string[]): [string, string] {
+  const name = names.find((each) => pair.startsWith(`${each}=`) || pair.startsWith(`${each}/=`));
+  if (name !== undefined) return [name, pair.slice(pair.indexOf('=', name.length) + 1)];
+  throw new DrillError(
+    `\`--wal-dir ${pair}\` does not begin with one of the data folders. Write \`--wal-dir FOLDER=DIR\`, with FOLDER as you named it.`,
+  );
+}

@@ -1,0 +1,421 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, describe, expect, test } from 'vitest';
+import type { Database, Folder } from '../../../src/backup/rescue/evidence.ts';
+import { emptyDatabase, judge, reachOf } from '../../../src/backup/rescue/judge/judge.ts';
+import { startable } from '../../../src/backup/rescue/judge/startable.ts';
+import { forEachEntry } from '../../../src/backup/rescue/replay/entries.ts';
+import { hashOfPut, requestOf } from '../../../src/backup/rescue/wal/entry.ts';
+import { encode, numbered } from '../../../src/backup/rescue/wal/protobuf.ts';
+import { readLog } from '../../../src/backup/rescue/wal/read-log.ts';
+import { seededRandom } from '../../../src/lib/random.ts';
+import {
+  change,
+  type Logged,
+  type LogWriter,
+  logWriter,
+  put,
+  started,
+} from '../../fixtures/rescue/log-writer.ts';
+
+const root = mkdtempSync(join(tmpdir(), 'drill-judge-'));
+afterAll(() => rmSync(root, { recursive: true }));
+
+/** The entries of three founders, and then puts up to `last`, unless `special` has another entry. */
+const history = (
+  last: number,
+  special: Record<number, Partial<Logged>> = {},
+  tag = 'a',
+  term = 2,
+): Logged[] =>
+  Array.from({ length: last }, (_, at) => at + 1).map((index) =>
+    index <= 3
+      ? { index, term: 1, ...change('add', index, { requestId: 0 }) }
+      : { index, term, data: put(`key/${index}`, tag), ...special[index] },
+  );
+
+const usual = history(100);
+
+/** Each put has the revision of its index. */
+function databaseAt(
+  name: string,
+  index: number,
+  entries = usual,
+  more: Partial<Database> = {},
+): Database {
+  const puts = entries
+    .slice(0, index)
+    .toReversed()
+    .flatMap((entry) =>
+      requestOf({ changesMembers: false, ...entry, data: Buffer.from(entry.data) }).puts.map(
+        ({ key, value = key }) => [entry.index, hashOfPut(key, value)],
+      ),
+    );
+  const members = [1, 2, 3].map((id) => ({
+    id: `${id}`,
+    name: `m${id}`,
+    peerUrls: [`http://m:${id}`],
+    clientUrls: [],
+    isLearner: false,
+  }));
+  return {
+    ...emptyDatabase,
+    name,
+    index,
+    term: entries[index - 1]?.term ?? 0,
+    revision: index,
+    members,
+    puts: {
+      revisions: puts.map(([revision = 0]) => revision),
+      hashes: puts.map(([, hash = 0]) => hash),
+    },
+    ...more,
+  };
+}
+
+const backupAt = (index: number, entries = usual, more: Partial<Database> = {}): Database =>
+  databaseAt('backup', index, entries, { isBackup: true, ...more });
+
+interface Shape {
+  readonly entries?: readonly Logged[];
+  /** The log has lost the files up to here, after a snapshot. */
+  readonly after?: number;
+  readonly to?: number;
+  readonly commit?: number;
+  /** The term of the first leader that sent it anything. */
+  readonly joined?: number;
+  /** Its vote in that term. */
+  readonly vote?: number;
+  readonly database?: Folder['database'] | null;
+  /** The entry to damage. */
+  readonly damaged?: number;
+  readonly clusterId?: number;
+  readonly restored?: true;
+}
+
+async function member(id: number, shape: Shape = {}): Promise<Folder> {
+  const {
+    entries = usual,
+    after = 0,
+    to = entries.length,
+    commit = to,
+    joined = 2,
+    damaged,
+  } = shape;
+  const writer = logWriter(id, shape.clusterId);
+  if (shape.restored) writer.snapshot(3, 1, [1, 2, 3]);
+  writer.entries(entries.slice(0, after));
+  writer.cut();
+  writer.entries(entries.slice(after, Math.min(to, after + 4)));
+  if (after > 0) writer.snapshot(after + 1, entries[after]?.term ?? 0, [1, 2, 3]);
+  writer.state(joined, Math.min(to, commit, after + 4), shape.vote);
+  writer.entries(entries.slice(after + 4, to));
+  writer.state(Math.max(joined, entries[to - 1]?.term ?? 0), commit);
+  const contents = writer.contents();
+  if (damaged) contents[1]?.write('x', contents[1].indexOf(`key/${damaged}`));
+  const log = await readLog(
+    writer.save(mkdtempSync(join(root, 'm')), contents).slice(after > 0 ? 1 : 0),
+  );
+  const { database = databaseAt(`m${id}`, Math.min(commit, to), [...entries]) } = shape;
+  return { name: `m${id}`, log, ...(database && { database }) };
+}
+
+async function judged(folders: readonly (Folder | Promise<Folder>)[], ...backups: Database[]) {
+  const judgement = judge({
+    folders: await Promise.all(folders.map(async (each) => each)),
+    backups,
+  });
+  const [route] = judgement.routes;
+  return {
+    base: route?.base.name,
+    reach: route && reachOf(route),
+    doubts: route?.doubts.map(({ code }) => code),
+    standings: [...judgement.standings.values()].join(' '),
+  };
+}
+
+const starts = (...ids: number[]) =>
+  Object.fromEntries(ids.map((id) => [3 + id, { data: started(id) }]));
+
+const rotated = { after: 40, database: null } as const;
+
+describe('a majority of whole logs', () => {
+  test('has every write, also those that no member knew to be committed', async () =>
+    expect(
+      await judged([member(1, { commit: 90 }), member(2, { to: 70 }), { name: 'm3' }]),
+    ).toEqual({
+      base: 'm1',
+      reach: 100,
+      doubts: [],
+      standings: 'whole whole missing',
+    }));
+
+  test('is not one log, nor two copies of it', async () => {
+    const copy = { ...(await member(1)), name: 'copy' };
+    expect(await judged([member(1), copy])).toMatchObject({ reach: 100, doubts: ['minority'] });
+  });
+
+  test('prefers the later term to the longer log', async () => {
+    const later = history(81, { 81: { term: 3, data: put('new', 'leader') } });
+    expect(
+      await judged([member(1, { commit: 80 }), member(2, { entries: later, commit: 80 })]),
+    ).toMatchObject({ reach: 81, doubts: [] });
+  });
+
+  test.each([
+    ['damaged', { damaged: 50 }],
+    ['short', { to: 60, commit: 70 }],
+    ['short', { to: 60, database: { damage: 'a page', index: 70 } }],
+    ['anew', { to: 3, joined: 1 }],
+  ] as const)('counts no log that is %s', async (standing, shape) =>
+    expect(await judged([member(1), member(2, shape)])).toMatchObject({
+      reach: 100,
+      doubts: ['minority'],
+      standings: `whole ${standing}`,
+    }),
+  );
+
+  test('counts no log that a leader filled after its member had lost the first one', async () => {
+    const entries = history(60, { ...starts(1, 2, 3), 60: { term: 3 } });
+    expect(await judged([member(1, { entries }), member(2, { entries, joined: 3 })])).toMatchObject(
+      { doubts: ['minority'], standings: 'whole anew' },
+    );
+    expect((await judged([member(1, { entries }), member(2, { entries })])).doubts).toEqual([]);
+  });
+
+  test('counts a log from before the best one only if its database has the same writes', async () => {
+    const best = member(1, { after: 40 });
+    expect((await judged([best, member(2, { to: 20 })])).doubts).toEqual([]);
+    const other = member(2, { entries: history(20, {}, 'b') });
+    expect((await judged([best, other])).standings).toBe('whole unrelated');
+  });
+});
+
+describe('the voters', () => {
+  const among = async (
+    special: Record<number, Partial<Logged>>,
+    commit: number,
+    ...ids: number[]
+  ) =>
+    (await judged(ids.map((id) => member(id, { entries: history(100, special), commit })))).doubts;
+
+  test('include no learner', async () => {
+    expect(await among({ 10: change('add-learner', 4) }, 100, 1, 4)).toEqual(['minority']);
+    expect(await among({ 10: change('add-learner', 4) }, 100, 1, 2)).toEqual([]);
+  });
+
+  test('include a promoted learner, and no removed member', async () => {
+    const replaced = {
+      10: change('add-learner', 4),
+      20: change('promote', 4),
+      30: change('remove', 3),
+    };
+    expect(await among(replaced, 100, 1, 4)).toEqual([]);
+    expect(await among(replaced, 100, 1, 3)).toEqual(['minority']);
+  });
+
+  test('need a majority before and after a change that may not be committed', async () => {
+    const grown = { 10: change('add', 4), 95: change('remove', 3) };
+    expect(await among(grown, 100, 1, 2)).toEqual([]);
+    expect(await among(grown, 90, 1, 2)).toEqual(['minority']);
+    expect(await among({ 95: change('add', 4) }, 90, 1, 2)).toEqual(['minority']);
+  });
+
+  test('include no member that etcd refused for its address', async () =>
+    expect(await among({ 10: change('add', 4, { port: 3 }) }, 100, 1, 2)).toEqual([]));
+
+  test('include those that `--force-new-cluster` removed', async () => {
+    const removals = (requestId: number) => ({
+      90: change('remove', 2, { requestId }),
+      91: change('remove', 3, { requestId }),
+    });
+    expect(await among(removals(0), 100, 1)).toEqual(['minority']);
+    expect(await among(removals(7), 100, 1)).toEqual([]);
+  });
+});
+
+describe('a database', () => {
+  const withBackup = (backup: Database) => judged([member(1, rotated), member(2, rotated)], backup);
+
+  test('connects if the log has its last entry, and a backup comes first', async () => {
+    expect(await withBackup(backupAt(50))).toMatchObject({
+      base: 'backup',
+      reach: 100,
+      doubts: [],
+    });
+    expect((await judged([member(1), member(2)], backupAt(50))).base).toBe('backup');
+  });
+
+  test.each([
+    ['is older than the log', backupAt(30)],
+    ['has another term', backupAt(50, usual, { term: 3 })],
+    ['has other writes', backupAt(50, history(100, {}, 'b'))],
+    ['has one other write', backupAt(90, history(100, { 80: { data: put('key/80', 'flipped') } }))],
+  ])('does not connect if it %s', async (_, backup) =>
+    expect((await withBackup(backup)).base).toBeUndefined(),
+  );
+
+  test('connects through the log of a member that lags', async () =>
+    expect(
+      await judged(
+        [member(1, rotated), member(2, { after: 10, to: 60, database: null })],
+        backupAt(20),
+      ),
+    ).toMatchObject({ base: 'backup', reach: 100, doubts: [] }));
+
+  test('is saved alone if there is a gap, or no log', async () => {
+    const old = { ...rotated, database: databaseAt('m1', 30) };
+    expect(await judged([member(1, old), member(2, rotated)])).toMatchObject({
+      base: 'm1',
+      reach: 30,
+      doubts: ['gap'],
+    });
+    expect((await judged([{ name: 'm1', database: old.database }])).doubts).toEqual(['no-log']);
+  });
+
+  test('is not needed if the log is complete, unless the cluster began with a restore', async () => {
+    const logsOnly = (shape: Shape) =>
+      judged([1, 2].map((id) => member(id, { database: null, ...shape })));
+    expect(await logsOnly({})).toMatchObject({ base: '', reach: 100, doubts: [] });
+    expect((await logsOnly({ restored: true })).base).toBeUndefined();
+  });
+
+  test('with a damaged value from before the log is outvoted, or doubted', async () => {
+    const flipped = databaseAt('m1', 100, history(100, { 9: { data: put('key/9', 'flipped') } }));
+    const [one, two, three] = [
+      member(1, { after: 40, database: flipped }),
+      member(2, { after: 40, commit: 90 }),
+      member(3, { after: 40, commit: 80 }),
+    ];
+    expect(await judged([one, two, three])).toMatchObject({ base: 'm2', reach: 100, doubts: [] });
+    expect((await judged([one, two])).doubts).toEqual(['databases-differ']);
+  });
+
+  test('is applied up to damage in the only log, or from there on', async () => {
+    expect(
+      await judged([member(1, { damaged: 50, database: databaseAt('m1', 30) })]),
+    ).toMatchObject({ reach: 49, doubts: ['unknown-voters', 'gap'] });
+    expect(
+      await judged([member(1, { damaged: 50, database: databaseAt('m1', 60) })]),
+    ).toMatchObject({ reach: 100, doubts: ['minority'] });
+  });
+});
+
+describe('a second history is named, and the longer one saved', () => {
+  test.each([
+    ['in the same term', { entries: history(20, {}, 'b') }, {}],
+    ['in a later term', { entries: history(20, {}, 'b', 3) }, {}],
+    ['before the old log begins', { entries: history(20, {}, 'b', 3) }, { after: 40 }],
+    ['with another cluster id', { to: 20, clusterId: 5 }, {}],
+  ])('if two members began anew %s', async (_, anew, old) =>
+    expect(await judged([member(1, anew), member(2, anew), member(3, old)])).toEqual({
+      base: 'm3',
+      reach: 100,
+      doubts: ['histories', 'minority'],
+      standings: 'other-history other-history whole',
+    }),
+  );
+
+  test('if nothing is left of the first, but a member never started in the second', async () => {
+    const among = async (...ids: number[]) =>
+      (await judged([1, 2].map((id) => member(id, { entries: history(20, starts(...ids)) }))))
+        .doubts;
+    expect([await among(1, 2), await among(1, 2, 3)]).toEqual([['began-anew'], []]);
+  });
+
+  test('if an empty member elected a leader that lacked entries', async () => {
+    const entries = history(91, { 91: { term: 3 } });
+    const among = async (vote: number) =>
+      (
+        await judged([
+          member(1, { to: 3, joined: 3, vote }),
+          member(2, { entries, commit: 90 }),
+          member(3, { commit: 90 }),
+        ])
+      ).doubts;
+    expect([await among(2), await among(1)]).toEqual([['blind-vote'], []]);
+  });
+
+  test('if only a backup is left of the first', async () => {
+    const anew = [1, 2, 3].map((id) => member(id, { entries: history(20, {}, 'b') }));
+    expect((await judged(anew, backupAt(50))).doubts).toContain('other-backup');
+    expect((await judged(anew, backupAt(10))).doubts).toContain('other-backup');
+  });
+});
+
+test('writes of the v2 API are missing in any backup', async () => {
+  const data = encode(numbered(1, Buffer.from('PUT'), Buffer.from('/1/key')));
+  const entries = history(100, { 10: { data } });
+  expect((await judged([1, 2].map((id) => member(id, { entries })))).doubts).toEqual(['v2-data']);
+});
+
+test('a member starts from its files unless its database is behind its snapshot', async () => {
+  const behind = databaseAt('m3', 30);
+  const folders = await Promise.all([
+    member(1),
+    member(2),
+    member(3, { after: 40, database: behind }),
+  ]);
+  const evidence = { folders, backups: [] };
+  expect(startable({ ...evidence, judgement: judge(evidence) })).toEqual({
+    sound: ['m1', 'm2'],
+    broken: ['m3'],
+    isMajority: true,
+  });
+});
+
+/** Leaders come and go, and each reaches some members with some of its entries. */
+function simulate(seed: number) {
+  const random = seededRandom(seed);
+  const nodes = [1, 2, 3].map((id) => ({ writer: logWriter(id), entries: history(3), commit: 3 }));
+  for (const { writer, entries } of nodes) writer.entries(entries);
+  const rank = ({ entries }: { entries: Logged[] }): number =>
+    (entries.at(-1)?.term ?? 0) * 1000 + entries.length;
+  let acknowledged: Logged[] = [];
+  for (let term = 2; term < 8; term += 1) {
+    const [leader] = random.sample(nodes, 2).toSorted((a, b) => rank(b) - rank(a));
+    if (leader === undefined) continue;
+    for (let round = random.integer(3); round >= 0; round -= 1) {
+      const index = leader.entries.length + 1;
+      const entries = [...leader.entries, { index, term, data: put('key', `${term}.${index}`) }];
+      const reached = new Set([leader, ...random.sample(nodes, random.integer(3))]);
+      for (const node of reached) replicate(node, entries, term, leader.commit);
+      if (reached.size >= 2) [acknowledged, leader.commit] = [entries, index];
+    }
+  }
+  return { nodes, acknowledged };
+}
+
+function replicate(
+  node: { writer: LogWriter; entries: Logged[]; commit: number },
+  entries: Logged[],
+  term: number,
+  commit: number,
+) {
+  node.writer.entries(
+    entries.slice(entries.findIndex((entry, at) => entry.term !== node.entries[at]?.term)),
+  );
+  Object.assign(node, { entries, commit: Math.max(node.commit, commit) });
+  node.writer.state(term, node.commit);
+}
+
+test('in 150 seeded histories, no route without doubts lacks an acknowledged entry', async () => {
+  let certain = 0;
+  for (let seed = 0; seed < 150; seed += 1) {
+    const { nodes, acknowledged } = simulate(seed);
+    const logs = await Promise.all(
+      nodes.map(({ writer }, at) => readLog(writer.save(join(root, `${at}`)))),
+    );
+    const folders = logs.map((log, at) => ({ name: `m${at}`, log })).toSpliced(seed % 3, 1);
+    const [route] = judge({ folders, backups: [] }).routes;
+    if (route?.doubts.length !== 0) continue;
+    const terms: number[] = [];
+    await forEachEntry(route.entries, ({ term }) => terms.push(term));
+    expect(terms.slice(0, acknowledged.length), `seed ${seed}`).toEqual(
+      acknowledged.map(({ term }) => term),
+    );
+    certain += 1;
+  }
+  expect(certain).toBeGreaterThan(120);
+});
