@@ -1,0 +1,36 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { drawCase } from '../fixtures/rescue/cases.ts';
+import { crashCluster, judgeBackup, tryCase } from '../fixtures/rescue/try-case.ts';
+
+const output = mkdtempSync(join(tmpdir(), 'drill-rescue-'));
+let crash = '';
+
+beforeAll(async () => {
+  crash = await crashCluster(output, '--auth', '--set', 'lag=true', '--set', 'anew=false');
+});
+afterAll(() => rmSync(output, { recursive: true }));
+
+// `npm run soak:rescue` runs 200 such cases, on all versions.
+test.for([
+  // A lost disk, and two zeroed databases without a backup.
+  { seed: 2, exitCode: 0 },
+  // A lost disk, and a backup instead of any database.
+  { seed: 25, exitCode: 0 },
+  // A flipped bit in one log, and an old database.
+  { seed: 4, exitCode: 0 },
+  // Only the log of the member that joined last.
+  { seed: 27, exitCode: 2 },
+  // A lost disk and a damaged log.
+  { seed: 12, exitCode: 2 },
+])('case $seed ends with $exitCode', async ({ seed, exitCode }) => {
+  const tried = await tryCase(crash, drawCase(seed));
+  expect(tried).toMatchObject({ exitCode, problems: [] });
+  expect(tried.writes).toBeGreaterThan(500);
+});
+
+test('the judge of these cases rejects the backup from before the crash', async () => {
+  expect((await judgeBackup(join(crash, 'backup.db'), crash)).lost).toBeGreaterThan(300);
+});
