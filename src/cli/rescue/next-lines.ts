@@ -35,7 +35,8 @@ export function nextLines(
   const [first] = broken;
   const steps = [
     stopped.length > 0 && `Next: start ${listed(stopped)}, with the same addresses as before.`,
-    first && `Keep ${listed(broken)} stopped. Once the others have a leader, replace ${first}.`,
+    first &&
+      `Keep ${listed(broken)} stopped. Once the others have a leader: ${advice`replace ${first} --on ${on}`}`,
   ];
   return [
     `The cluster needs no restore: the files of ${listed(sound)} are whole.`,
