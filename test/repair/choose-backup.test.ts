@@ -62,3 +62,10 @@ test('names both backups if the newest one is damaged or truncated', async () =>
     both('is missing or has another size'),
   );
 });
+
+test('a point in time is passed over', async () => {
+  using folder = temporaryFolder();
+  const newest = backup(folder.path, 10);
+  backup(folder.path, 11, { rescued: { logs: [], lastEntry: 9, doubts: [], isPointInTime: true } });
+  expect((await chooseBackup(folder.path, [], nowMs)).path).toBe(newest);
+});

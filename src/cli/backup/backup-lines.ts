@@ -20,13 +20,21 @@ export function backupLine(manifest: Manifest): string {
 }
 
 function rescuedLine(manifest: Manifest): string {
-  const { keys, revision, sizeBytes, clusterId, alarms = [], rescued } = manifest;
+  const { keys, revision, sizeBytes, clusterId, alarms = [] } = manifest;
   const lines = [
     `${amount(keys, 'key')} at revision ${revision}, ${sizeText(sizeBytes)}, rescued from ${originText(manifest)} of cluster ${clusterId}${alarmText(alarms)}`,
-    rescued?.isPointInTime && 'it ends at a point in time: the cluster had later writes',
-    rescued?.doubts.length && `acknowledged writes may be missing (${rescued.doubts.join(', ')})`,
+    ...rescueWarnings(manifest),
   ];
-  return lines.filter(Boolean).join('\n  ');
+  return lines.join('\n  ');
+}
+
+/** What the result of a rescue lacks, as clauses. */
+export function rescueWarnings({ rescued }: Partial<Manifest> = {}): string[] {
+  const { isPointInTime, doubts = [] } = rescued ?? {};
+  return [
+    ...(isPointInTime ? ['it ends at a point in time, and the cluster had later writes'] : []),
+    ...(doubts.length > 0 ? [`acknowledged writes may be missing (${doubts.join(', ')})`] : []),
+  ];
 }
 
 /** `the database of m2 and the log of m1` */

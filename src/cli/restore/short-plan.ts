@@ -8,7 +8,7 @@ import { listed, nameList } from '../../lib/listed.ts';
 import { type Restore, restoreSteps } from '../../repair/restore/restore-steps.ts';
 import { anyHasMark, marksOf, type Site } from '../../repair/restore/survey.ts';
 import type { Step } from '../../repair/step.ts';
-import { sizeText } from '../backup/backup-lines.ts';
+import { rescueWarnings, sizeText } from '../backup/backup-lines.ts';
 import { flawsOf } from '../backup/flaws.ts';
 import { rawRisks } from '../backup/verify.ts';
 import { inheritedLines } from './plan-lines.ts';
@@ -58,6 +58,7 @@ export const warningsAbout = (restore: Restore): string[] => [
 
 export const backupWarnings = ({ summary, manifest }: VerifiedBackup): string[] => [
   ...flawsOf(summary, manifest),
+  ...rescueWarnings(manifest).map((warning) => `The backup is rescued: ${warning}.`),
   ...(summary.keys === 0 ? ['The backup has no keys.'] : []),
   ...(summary.isRaw ? [`The backup is a raw copy: ${rawRisks.join('; ')}.`] : []),
   ...inheritedLines(summary).map((line) => `After the restore, ${line.trim()}.`),
@@ -80,14 +81,16 @@ function newerData({
   if (status && revision > summary.revision) {
     const keep = status.leader
       ? 'If only some keys are wrong, `drill recover` writes them back without a restore.'
-      : `To keep them, run ${advice`backup --on ${access.file ?? ''} --from-survivor --to ${access.saveTo}`}, and restore that file instead.`;
+      : `To keep them, run ${advice`rescue --on ${access.file ?? ''} --to ${access.saveTo}`}, and restore that file instead.`;
     return [
       `${nameList(ahead)} ${ahead.length === 1 ? 'has' : 'have'} newer data than the backup: ${amount(revision - summary.revision, 'later revision')}. ${keep}`,
     ];
   }
   return silent.length === 0
     ? []
-    : [`The files of ${nameList(silent)} were written after the backup, and may have newer data.`];
+    : [
+        `The files of ${nameList(silent)} were written after the backup, and may have newer data: \`drill rescue\` saves it.`,
+      ];
 }
 
 function memberWarnings({ backup: { summary }, survey, plan }: Restore): string[] {

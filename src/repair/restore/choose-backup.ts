@@ -1,5 +1,5 @@
 import { basename } from 'node:path';
-import { isWhole } from '../../backup/take/manifest.ts';
+import { isPointInTime, isWhole } from '../../backup/take/manifest.ts';
 import { newerWithoutManifest, newestBackup } from '../../backup/take/newest-backup.ts';
 import { backupsIfAny, type KeptBackup, takenMs } from '../../backup/take/rotate.ts';
 import { type VerifiedBackup, verifyBackup } from '../../backup/take/verify-backup.ts';
@@ -63,6 +63,7 @@ async function newerInDoubt(
   nowMs: number,
 ): Promise<string | undefined> {
   const newer = backups
+    .filter(({ manifest }) => !isPointInTime(manifest))
     .filter((each) => good === undefined || takenMs(each) > takenMs(good))
     .toSorted((a, b) => takenMs(b) - takenMs(a));
   for (const backup of newer) {
