@@ -125,18 +125,17 @@ test('two of three members lose their disks: attach finds them, and one command 
   await expectKeys(['saved']);
 });
 
-test('the script does the same, and may run twice', async () => {
+test('the script does the same: it goes on if it ended early, and runs only once', async () => {
   const script = await succeed(...restore, '--script');
-  writeFileSync(join(folder.path, 'restore.sh'), script);
   // The fixture shortens the path of drill in what it prints.
   const env = { PATH: `${process.cwd()}:${hosts.env['PATH']}` };
-  const runScript = () => execa('sh', ['restore.sh'], { cwd: folder.path, env });
-  await runScript();
+  const runScript = (text: string) => execa('sh', ['-c', text], { cwd: folder.path, env });
+  await runScript(script.slice(0, script.indexOf("echo '6. Start")));
+  await runScript(script);
   await expectKeys(['saved']);
-  await put('later');
-  await runScript();
-  await expectKeys(['later', 'saved']);
+  await expect(runScript(script)).rejects.toThrow('This restore has ended');
   await succeed(...restore, '--undo', '--yes');
+  await expectKeys(['later', 'saved']);
 });
 
 test('a missing tool or a full disk is found before anything stops', async () => {

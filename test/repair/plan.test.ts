@@ -36,7 +36,7 @@ const planFor = (found: readonly Site[], changes = {}, version = '3.6.0'): Plan 
 const after = (plan: Plan, ...marks: Mark[][]): Site[] =>
   sites.map((site, index) => ({
     ...site,
-    restores: marks[index] ? [{ plan, marks: marks[index] }] : [],
+    restores: marks[index] ? [{ plan, marks: marks[index], beganAtMs: 0 }] : [],
   }));
 
 const placed: Mark[] = ['staged', 'aside', 'placed'];
@@ -47,7 +47,6 @@ test('the revision starts far beyond that of the running cluster, and of an earl
   const plan = planFor(sites.map((site) => ({ ...site, status })));
   expect(plan.revision).toBe(9e13 + 1e9);
   expect(planFor(after(plan, finished, finished, finished))).toMatchObject({
-    number: 2,
     revision: 9e13 + 2e9,
   });
 });
@@ -56,7 +55,7 @@ test('an unfinished restore goes on, and gives way to another file unless it is 
   const plan = planFor(sites);
   const other = { sha256: 'other' };
   expect(planFor(after(plan, finished, finished, placed))).toBe(plan);
-  expect(planFor(after(plan, ['staged'], []), other).number).toBe(2);
+  expect(planFor(after(plan, ['staged'], []), other).id).not.toBe(plan.id);
   expect(() => planFor(after(plan, placed, placed, ['staged']), other)).toThrow('is unfinished');
   expect(() => planFor(after(plan, placed, placed))).toThrow('m3 has lost its files');
 });

@@ -31,7 +31,7 @@ export function restoreScript(restore: Restore, warnings: readonly string[]): st
       script: access.file ? [`${access.program} --version >/dev/null`] : [],
     },
   };
-  const again = 'If it ends early, run this script again. Use it for one restore only.';
+  const again = 'If it ends early, run this script again.';
   return withHead(backup, warnings, [again], [check, ...restoreSteps(restore)]);
 }
 

@@ -51,7 +51,6 @@ export function planRestore(
   return {
     format: 1,
     id: randomUUID().slice(0, 8),
-    number: (plansIn(survey)[0]?.number ?? 0) + 1,
     startedAt: new Date().toISOString(),
     backup: { path: summary.path, sha256: summary.sha256, clusterId: manifest?.clusterId },
     bump,

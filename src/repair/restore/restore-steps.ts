@@ -51,7 +51,7 @@ export function restoreSteps(restore: Restore): Step[] {
   };
   const save = saveStep(survey.sites, access, (answers) => refuseOvertaken(restore, answers));
   const compare = compareStep(members, restore);
-  const controlPlane = controlPlaneSteps(members);
+  const controlPlane = controlPlaneSteps(survey.sites, members);
   return [
     ...(unstaged.length > 0 ? [stage] : []),
     ...(anyHasMark(survey, plan, 'aside') ? [] : [save]),
@@ -87,6 +87,8 @@ function staging(site: Site, { plan, backup: { summary }, version }: Restore): C
   const begin = command(files, [
     ...(member.owner ? createFolders(member) : []),
     ...enterFolder(member),
+    `[ ! -e ${state}/finished ] && [ ! -e ${state}/undoing ] ||`,
+    `  ${refuse('This restore has ended. For another one, print a new script.')}`,
     removeAttempts,
     `mkdir -p -m 700 ${state} ${attempt}`,
     `printf %s ${quoted(JSON.stringify(plan))} >${attempt}/plan.json`,

@@ -100,7 +100,7 @@ export function stopSteps(sites: readonly Site[]): Step[] {
 }
 
 /** Starts the control plane on the hosts of `sites`, and waits for those of `serving`. */
-export function controlPlaneSteps(sites: readonly Site[], serving = sites): Step[] {
+export function controlPlaneSteps(sites: readonly Site[], serving: readonly Site[]): Step[] {
   const planes = sites.filter(({ host }) => host.controlPlane);
   const waited = serving.flatMap(({ host }) => host.controlPlane?.ready ?? []);
   const start = {

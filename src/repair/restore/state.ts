@@ -13,8 +13,6 @@ const names = z.array(z.string());
 const planSchema = z.object({
   format: z.literal(1),
   id: z.string().regex(/^[0-9a-f]{8}$/),
-  /** Counts the restores of a cluster, because clocks differ. */
-  number: z.int(),
   startedAt: z.iso.datetime(),
   backup: z.object({ path: z.string(), sha256: z.string(), clusterId: z.string().optional() }),
   /** Added to the revision of the backup. */
@@ -67,7 +65,12 @@ export interface FolderState {
   readonly entries: readonly string[];
   /** When its log was last written, by the clock of the host. */
   readonly writtenAtMs?: number;
-  readonly restores: readonly { readonly plan: Plan; readonly marks: readonly string[] }[];
+  readonly restores: readonly {
+    readonly plan: Plan;
+    readonly marks: readonly string[];
+    /** When it began there, by the clock of the host. A script may run long after it was planned. */
+    readonly beganAtMs: number;
+  }[];
 }
 
 export async function readState({ member, files }: Host): Promise<FolderState> {
@@ -78,16 +81,16 @@ export async function readState({ member, files }: Host): Promise<FolderState> {
       'for entry in member*; do [ ! -e "$entry" ] || echo "entry $entry"; done',
       `stat -c 'written %Y' ${quoted(member.logFolder)}/*.wal 2>/dev/null || true`,
       'for plan in restore-*/plan.json; do',
-      '  [ ! -f "$plan" ] || printf \'restore %s\\t%s\\n\' "$(cd "${plan%/*}" && echo *)" "$(cat "$plan")"',
+      '  [ ! -f "$plan" ] || printf \'restore %s\\t%s\\t%s\\n\' "$(stat -c %Y "$plan")" "$(cd "${plan%/*}" && echo *)" "$(cat "$plan")"',
       'done',
     ]),
   );
   const lines = taggedLines(output.split('\n'));
   const written = lines('written').map(Number);
   const restores = lines('restore').map((line) => {
-    const [marks = '', json = ''] = line.split('\t');
+    const [seconds, marks = '', json = ''] = line.split('\t');
     const { data: plan } = planSchema.safeParse(parseJson(json));
-    if (plan) return { plan, marks: marks.split(' ') };
+    if (plan) return { plan, marks: marks.split(' '), beganAtMs: 1000 * Number(seconds) };
     throw new DrillError(
       `A file restore-*/plan.json in ${member.dataFolder} of ${member.name} is damaged, or from a newer drill. If no restore is going on, move that folder away.`,
     );

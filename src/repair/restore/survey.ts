@@ -1,3 +1,4 @@
+import { runsAs } from '../../cluster/external/describe/description.ts';
 import type { Place } from '../../cluster/external/identify-members.ts';
 import { Unreachable } from '../../cluster/external/ssh.ts';
 import type { Announce } from '../../docker/engine.ts';
@@ -6,6 +7,7 @@ import { openAdmin } from '../../etcd/admin.ts';
 import { type EtcdTarget, openClient } from '../../etcd/client.ts';
 import { EtcdError } from '../../etcd/error.ts';
 import { answersWithinMs, askStatus, isAnswer } from '../../etcd/locate-member.ts';
+import { settingOf } from '../../etcd/settings.ts';
 import { quorum } from '../../facts/quorum.ts';
 import { allSettled } from '../../lib/all-settled.ts';
 import { DrillError } from '../../lib/errors.ts';
@@ -69,6 +71,7 @@ async function visit(
   );
   try {
     const host = await openHost(place, opened, announce);
+    refuseGuess(host);
     const state = await readState(host);
     const status = await asking;
     // Docker may have given the address of a stopped container to another member.
@@ -83,6 +86,13 @@ async function visit(
     if (!(error instanceof Unreachable)) throw error;
     return { host: place.host ?? '', reason: error.message, answers: (await asking) !== undefined };
   }
+}
+
+function refuseGuess({ member }: Host): void {
+  if (member.invocation.isGuess && !settingOf(member.invocation, 'data-dir'))
+    throw new DrillError(
+      `A script starts etcd in ${runsAs(member)}, so drill cannot tell where its data is. Start it, so that drill can read its process, or restore with \`--member\`.`,
+    );
 }
 
 async function memberList(target: EtcdTarget): Promise<MemberInfo[]> {
@@ -124,8 +134,9 @@ export function requireReach({ sites, unreachable, listed: members }: Survey, is
 /** Every restore that a host knows of, the latest first. */
 export const plansIn = ({ sites }: Pick<Survey, 'sites'>): Plan[] =>
   sites
-    .flatMap(({ restores }) => restores.map(({ plan }) => plan))
-    .toSorted((a, b) => b.number - a.number);
+    .flatMap(({ restores }) => restores)
+    .toSorted((a, b) => b.beganAtMs - a.beganAtMs)
+    .map(({ plan }) => plan);
 
 /** The ids that the cluster has, and those of the clusters that it was restored from or over. */
 export const clusterIdsOf = (survey: Survey): string[] =>

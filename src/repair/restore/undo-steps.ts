@@ -57,7 +57,7 @@ export function undoSteps(plan: Plan, survey: Survey, access: Access): Step[] {
     ...(isPlaced ? stopSteps(restoredIn(plan, survey)) : []),
     back,
     start,
-    ...controlPlaneSteps(isPlaced ? started : survey.sites, waited),
+    ...controlPlaneSteps(survey.sites, waited),
     { id: 'finish', title: 'Mark the restore as undone', commands: marking('undone') },
   ];
 }
@@ -114,7 +114,7 @@ async function judge(
     measurements: [],
   };
   if (waited.length === 0) {
-    const summary = `The old files are back, but the old cluster had no quorum: run ${advice`diagnose --on ${access.file ?? ''}`}`;
+    const summary = `The old files are back, but the old cluster did not serve before the restore: run ${advice`diagnose --on ${access.file ?? ''}`}`;
     return { ...check, status: 'held', summary };
   }
   const answers = await awaitMembers(waited, access, { withinMs: startsWithinMs, signal });
