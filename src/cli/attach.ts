@@ -3,13 +3,12 @@ import { parseClusterFile, readClusterFile } from '../cluster/external/cluster-f
 import { findContainers } from '../cluster/external/find-containers.ts';
 import type { Place } from '../cluster/external/identify-members.ts';
 import { limitsOf } from '../cluster/external/limits.ts';
-import { type Attendance, readAttendance } from '../cluster/external/read-attendance.ts';
+import { type Attendance, readAttendance, showsOutage } from '../cluster/external/read-attendance.ts';
 import type { SurveyedMember } from '../cluster/external/survey.ts';
 import { whyNotWrite } from '../cluster/external/warnings.ts';
 import { connectEngine } from '../docker/connect-engine.ts';
 import { fromHome } from '../docker/home-folder.ts';
 import type { Login } from '../diagnosis/commands.ts';
-import { isDown } from '../diagnosis/down/explain-down.ts';
 import { askForAccess } from '../etcd/read-access.ts';
 import { faultKinds } from '../faults/registry.ts';
 import { quoted } from '../lib/advice.ts';
@@ -60,7 +59,7 @@ export default command({
   run: async (given) => {
     const { places, tls } = await find(given);
     const attendance = await readAttendance(places);
-    if (attendance.silent.some(isDown)) return attachBroken(given, { places, tls }, attendance);
+    if (showsOutage(attendance)) return attachBroken(given, { places, tls }, attendance);
     const members = await surveyPlaces(places, loginFor(given));
     const drills = await drillsFor(members);
     const obstacle = await whyNotWrite(members, loginFor(given));

@@ -1,6 +1,6 @@
 import { readClusterFile } from '../cluster/external/cluster-file.ts';
 import { machinesIn } from '../cluster/external/machines.ts';
-import { hasLeader, readAttendance } from '../cluster/external/read-attendance.ts';
+import { hasLeader, readAttendance, showsOutage } from '../cluster/external/read-attendance.ts';
 import { ifBroken } from '../etcd/broken-cluster.ts';
 import type { EtcdTarget } from '../etcd/client.ts';
 import { type Diagnosis, diagnose, diagnoseBroken, diagnoseOutage } from '../diagnosis/diagnose.ts';
@@ -10,7 +10,7 @@ import { readPrefixes } from '../diagnosis/read-prefixes.ts';
 import type { ClusterState } from '../diagnosis/state.ts';
 import { readDowngrade } from '../diagnosis/upgrade/read-downgrade.ts';
 import { readV2Keys } from '../diagnosis/upgrade/read-v2-keys.ts';
-import { DrillError, type ExitCode, exitCode } from '../lib/errors.ts';
+import { DrillError, type ExitCode, exitCode, ifForUser } from '../lib/errors.ts';
 import { nameList } from '../lib/listed.ts';
 import { visible } from '../lib/format.ts';
 import { accessFlags, on, readTargets } from './access.ts';
@@ -94,17 +94,16 @@ async function examine(given: Flags): Promise<ClusterState | Diagnosis> {
   const named = await readTargets(given, process.env);
   const { on: clusterFile } = given;
   const places = clusterFile === undefined ? [] : await readClusterFile(clusterFile, process.env);
-  const attendance = readAttendance(places);
-  const [state] = await Promise.allSettled([read(named, given), attendance]);
-  const { silent: silentMembers } = await attendance;
-  if (state.status === 'fulfilled')
-    return { ...state.value, ...(silentMembers.length > 0 && { silentMembers }) };
-  const error: unknown = state.reason;
-  const hasEnded = silentMembers.some(({ machine }) => machine.value?.exit);
-  if (clusterFile === undefined || !hasEnded || !(error instanceof DrillError))
-    return diagnoseBroken(ifBroken(error));
-  const hasQuorum = hasLeader(await attendance);
-  if (hasQuorum) warnings.write(`drill: Warning: ${error.message}\n`);
+  const [state, attendance] = await Promise.all([
+    read(named, given).catch(ifForUser),
+    readAttendance(places),
+  ]);
+  const { silent: silentMembers } = attendance;
+  if (!(state instanceof DrillError))
+    return { ...state, ...(silentMembers.length > 0 && { silentMembers }) };
+  if (clusterFile === undefined || !showsOutage(attendance)) return diagnoseBroken(ifBroken(state));
+  const hasQuorum = hasLeader(attendance);
+  if (hasQuorum) warnings.write(`drill: Warning: ${state.message}\n`);
   return diagnoseOutage({ clusterFile, size: places.length, silent: silentMembers, hasQuorum });
 }
 

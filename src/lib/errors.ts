@@ -45,6 +45,12 @@ export function explained<T>(act: () => T, say: (reason: string, error: unknown)
   }
 }
 
+/** For `catch`: returns a `DrillError`, and throws a bug again. */
+export function ifForUser(error: unknown): DrillError {
+  if (error instanceof DrillError) return error;
+  throw error;
+}
+
 /** The code of an error of the system, such as `ENOENT`. */
 export const codeOf = (error: unknown): unknown =>
   error instanceof Error && 'code' in error ? error.code : undefined;

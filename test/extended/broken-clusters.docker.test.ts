@@ -6,6 +6,7 @@ import {
   breakableClusters,
   damage,
 } from '../fixtures/docker/breakable-cluster.ts';
+import { askStatus, isAnswer } from '../../src/etcd/locate-member.ts';
 import { drill } from '../fixtures/drill.ts';
 import { temporaryFolder } from '../fixtures/snapshots.ts';
 import { until } from '../fixtures/until.ts';
@@ -67,14 +68,12 @@ describe.for(Object.entries(breakableClusters))('on %s', ([, start]) => {
     const [first, second, third] = cluster.names;
     await breakMember(third, damage.empty);
     await breakMember(second, damage.empty);
-    const { attached, codes, failures } = await until(
-      'the leader to step down',
-      120_000,
-      async () => {
-        const seen = await look('majority.yaml');
-        return seen.attached.includes('(leader)') ? undefined : seen;
-      },
-    );
+    const survivor = await cluster.targetOf(first);
+    await until('the leader to be gone', 30_000, async () => {
+      const asked = await askStatus(survivor);
+      return (isAnswer(asked) && asked.status.leader === undefined) || undefined;
+    });
+    const { attached, codes, failures } = await look('majority.yaml');
     expect(codes).toEqual([`${second} lost-data`, `${third} lost-data`, 'majority-lost']);
     expect(attached).toMatch(new RegExp(`${first} \\S+ etcd 3`));
     expect(attached).toMatch(/Exit code 1: .*has already been bootstrapped/);

@@ -46,6 +46,7 @@ describe.for(Object.entries(breakableClusters))('on %s', ([kind, start]) => {
       await memberAt(await cluster.targetOf(name)),
       await cluster.configurationOf(name),
     ];
+    await makeRoom(name);
     await using opened = new AsyncDisposableStack();
     const clientOf = async (each: string) => opened.use(openClient(await cluster.targetOf(each)));
     const others = cluster.names.filter((each) => each !== name);
@@ -72,6 +73,9 @@ describe.for(Object.entries(breakableClusters))('on %s', ([kind, start]) => {
       '',
     );
   }
+
+  /** The disks of the hosts hold only a few logs. */
+  const makeRoom = (name: string) => cluster.inData(name, 'rm -rf member.replaced-*');
 
   async function perform(name: string): Promise<string> {
     const { exitCode, stdout, stderr } = await drill(replace(name, '--yes'), options());
@@ -145,9 +149,9 @@ describe.for(Object.entries(breakableClusters))('on %s', ([kind, start]) => {
               !started.running() ||
               undefined,
           );
-          const wasRunning = started.running();
           started.signal('SIGKILL');
-          expect(wasRunning, JSON.stringify(await started.ended)).toBe(true);
+          expect((await started.ended).stderr).toBe('');
+          await makeRoom(name);
         }
         await perform(name);
       });

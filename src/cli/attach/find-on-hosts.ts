@@ -16,7 +16,7 @@ import type { Session } from '../../cluster/session.ts';
 import type { EtcdTarget } from '../../etcd/client.ts';
 import { askStatus, isAnswer, isSilence } from '../../etcd/locate-member.ts';
 import { withFlags } from '../../etcd/settings.ts';
-import { DrillError, messageOf } from '../../lib/errors.ts';
+import { DrillError, ifForUser, messageOf } from '../../lib/errors.ts';
 import { hostIn } from '../../lib/own-address.ts';
 import { type AccessFlags, readEndpoints } from '../access.ts';
 
@@ -81,11 +81,6 @@ async function etcdOn(
   const { invocation, tls } = chooseMember(installed, host, which);
   const paths = withFlags(Object.entries(tls).map(([name, path]) => `--${name}=${path}`));
   return { invocation, files: clientFilesOf({ invocation: paths }) };
-}
-
-function ifForUser(error: unknown): DrillError {
-  if (error instanceof DrillError) return error;
-  throw error;
 }
 
 /** The member on a host that is down probably has the scheme and the port of another one. */

@@ -27,7 +27,7 @@ import type { HostEtcd } from './host-process.ts';
 
 /** Finds every etcd of a host: in systemd units, in static pods, and in k3s. */
 export async function findHostEtcds(session: Session, host: string): Promise<HostEtcd[]> {
-  const lines = (await session.must(describeHost)).split('\n').filter(Boolean);
+  const lines = (await session.must(describeHost, 60_000)).split('\n').filter(Boolean);
   const missing = taggedLines(lines)('missing');
   if (missing.includes('pgrep'))
     throw new DrillError(

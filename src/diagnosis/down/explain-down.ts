@@ -35,13 +35,14 @@ export const replaceCommand = (name: string, clusterFile: string): string =>
 type Advice = Pick<Problem, 'remedy' | 'commands'>;
 
 /** Why a member does not answer. `replace` is the advice for one whose data is of no use. */
-export function explainDown({ name, machine }: SilentMember, replace: Advice): Problem {
+export function explainDown(member: SilentMember, replace: Advice): Problem {
+  const { name, machine, error } = member;
   const failure = { severity: 'failure', member: name } as const;
   if (machine.value === undefined)
     return {
       ...failure,
       code: 'unread',
-      why: `${name} does not answer, and drill cannot tell why`,
+      why: `${name} does not answer (${error}), and drill cannot tell why`,
       remedy: machine.unseen.replace(/\.$/, ''),
     };
   const { runsAs, exit, hasData, dataFolder, start, showLog } = machine.value;
@@ -49,10 +50,9 @@ export function explainDown({ name, machine }: SilentMember, replace: Advice): P
     return {
       ...failure,
       code: 'waiting',
-      why: `${name} runs, but does not answer (${runsAs})`,
-      remedy:
-        'A member that has started answers only once it is part of a quorum. If it stays silent then, read its log',
-      commands: [showLog],
+      why: `${name} runs (${runsAs}), but does not answer (${error})`,
+      remedy: member.remedy?.replace(/\.$/, '') ?? waiting,
+      commands: member.remedy === undefined ? [showLog] : [],
     };
   const { code, meaning, repair } = causeOf(machine.value, exit);
   const empty = hasData ? '' : `, and has no data in ${dataFolder}`;
@@ -66,6 +66,9 @@ export function explainDown({ name, machine }: SilentMember, replace: Advice): P
     remedy: `${meaning}. ${advice.remedy}`,
   };
 }
+
+const waiting =
+  'A member that has started answers only once it is part of a quorum. If it stays silent then, read its log';
 
 function endOf({ code, line }: Exit): string {
   const ended = code === undefined ? 'Its exit code is unknown' : `Exit code ${code}`;
@@ -82,12 +85,19 @@ function lostQuorum({ clusterFile, size, silent }: Outage): Problem {
   const rescue = [`drill rescue ${on} --to backups`, restore];
   const failure = { severity: 'failure' } as const;
   const why = `the cluster has no quorum, which needs ${needed} of its ${size} members`;
+  if (size - lost.length - down.length >= needed)
+    return {
+      ...failure,
+      code: 'no-leader',
+      why: 'enough members run for a quorum, but none reports a leader',
+      remedy: 'Check that drill may connect to them, and that they reach each other on their peer ports',
+    };
   if (size - lost.length >= needed)
     return {
       ...failure,
       code: 'no-quorum',
       why,
-      remedy: `${down.length > 0 ? `Bring back ${nameList(down)}` : 'Check the connections between the peer ports of the members that run'}: once ${needed} members are connected, the cluster recovers without loss. Only if that is impossible, save its data and restore that`,
+      remedy: `Bring back ${nameList(down)}: once ${needed} members are connected, the cluster recovers without loss. Only if that is impossible, save its data and restore that`,
       commands: rescue,
     };
   const hasAnyData = lost.length < size || lost.some(({ machine }) => machine.value?.hasData);

@@ -28,6 +28,9 @@ export const silentMember = z.object({
   /** Of its host or container if its settings are unseen. */
   name: z.string(),
   address: z.string(),
+  /** What the connection to it said, and what to do if that is about certificates or logins. */
+  error: z.string(),
+  remedy: z.string().optional(),
   machine: seen(machine),
 });
 

@@ -6,6 +6,7 @@ import { down, findingOf, kubernetes } from '../../fixtures/cluster-state.ts';
 const silent = (name: string, exit: Exit | undefined, hasData = true): SilentMember => ({
   name,
   address: `${name}:2379`,
+  error: 'refused',
   machine: {
     value: {
       runsAs: `container ${name}`,
@@ -20,7 +21,7 @@ const silent = (name: string, exit: Exit | undefined, hasData = true): SilentMem
 const stopped = (name: string) => silent(name, { code: 0 });
 const empty = (name: string) => silent(name, { code: 0 }, false);
 const damaged = (name: string) => silent(name, { code: 1, line: 'walpb: crc mismatch' });
-const unread: SilentMember = { name: 'h', address: 'h:2379', machine: { unseen: 'No route.' } };
+const unread: SilentMember = { name: 'h', address: 'h:2379', error: 'timeout', machine: { unseen: 'No route.' } };
 const explain = (hasQuorum: boolean, ...members: SilentMember[]) =>
   explainOutage({ clusterFile: 'c.yaml', size: 3, silent: members, hasQuorum });
 const replace = 'drill replace m3 --on c.yaml';
@@ -79,6 +80,14 @@ test.for([
   expect(problems.at(-1)?.code).toBe(code);
   expect(problems.at(-1)?.commands?.[0]).toContain(`drill ${first} `);
   expect(problems.flatMap(({ commands }) => commands)).not.toContain(replace);
+});
+
+test('recommends no restore if members only refuse the certificate of drill', () => {
+  const refusing = (name: string) => ({ ...silent(name, undefined), remedy: 'Add `--cert`.' });
+  const problems = explain(false, refusing('m1'), refusing('m2'), empty('m3'));
+  expect(problems.map(({ code }) => code)).toEqual(['waiting', 'waiting', 'lost-data', 'no-leader']);
+  expect(problems[0]?.remedy).toBe('Add `--cert`');
+  expect(problems.flatMap(({ commands = [] }) => commands)).toEqual([]);
 });
 
 const withDamagedMember = { m3: down, clusterFile: 'c.yaml', silentMembers: [damaged('m3')] };

@@ -10,6 +10,9 @@ import { describeUnits } from './describe-units.ts';
 import { type MemberDescription, runsAs } from './description.ts';
 import { readProcesses } from './read-processes.ts';
 
+/** Its host has no unit or static pod for it, as with k3s, or after a new installation. */
+export class NotInstalled extends DrillError {}
+
 /** Describes the member at a place of a cluster file, whether or not it runs. Changes nothing. */
 export async function describeMember(
   { host, container, target }: Place,
@@ -56,8 +59,8 @@ export function chooseMember(
   const [only, another] = running.length > 0 ? running : fits;
   if (only !== undefined && another === undefined) return only;
   if (found.length === 0)
-    throw new DrillError(
-      `No systemd unit or static pod on ${host} starts etcd. Install the member there, or name another host.`,
+    throw new NotInstalled(
+      `No systemd unit or static pod on ${host} starts etcd. Install the member there, or name another host. For k3s and RKE2, use their own procedure.`,
     );
   const list = found.map((each) => `${runsAs(each)} (port ${portsOf(each.invocation)[0]})`);
   throw new DrillError(

@@ -19,7 +19,10 @@ export interface LastStart extends Omit<Exit, 'line'> {
   readonly lines: readonly string[];
 }
 
-type Traces = LastStart & Pick<SilentMachine, 'hasData' | 'start' | 'showLog'>;
+interface Traces extends LastStart, Pick<SilentMachine, 'hasData' | 'start' | 'showLog'> {
+  /** It may have been started again since it was described. */
+  readonly isRunning: boolean;
+}
 
 /** Go prints the stack of every goroutine after some errors. */
 const lastLines = 3000;
@@ -29,8 +32,8 @@ export async function readEnd(
   member: MemberDescription,
   shell: Session | undefined,
 ): Promise<Omit<SilentMachine, 'runsAs' | 'dataFolder'>> {
-  const { hasData, start, showLog, ...last } = await tracesOf(member, shell);
-  return { hasData, start, showLog, ...(!member.isRunning && { exit: exitIn(last) }) };
+  const { hasData, start, showLog, isRunning, ...last } = await tracesOf(member, shell);
+  return { hasData, start, showLog, ...(!isRunning && { exit: exitIn(last) }) };
 }
 
 async function tracesOf(member: MemberDescription, shell: Session | undefined): Promise<Traces> {
@@ -47,18 +50,21 @@ async function ofUnit({ host, unit }: Unit, shell: Session) {
     `journalctl -q -o cat -n ${lastLines} -u ${quoted(unit)}`,
     60_000,
   );
+  const main = await shell.must(`systemctl show -p MainPID ${quoted(unit)}`);
   return {
+    isRunning: main.trim() !== 'MainPID=0',
     ...lastStartOfUnit(journal.split('\n')),
     start: onHost(host, `systemctl restart --no-block ${quoted(unit)}`),
     showLog: onHost(host, `journalctl -n 100 -u ${quoted(unit)}`),
   };
 }
 
-async function ofPod(pod: StaticPod, { invocation }: MemberDescription, shell: Session) {
+async function ofPod(pod: StaticPod, { invocation, isRunning }: MemberDescription, shell: Session) {
   const container = containerOf(pod.text, invocation.command);
   const { lines = [], exitCode: code } = container ? await readPodLog(shell, container) : {};
   const logs = `/var/log/pods/*_${container?.pod ?? 'etcd'}-*/*/*.log`;
   return {
+    isRunning,
     lines,
     code,
     // It also ends the delay before the next attempt.
@@ -93,6 +99,7 @@ async function ofContainer({ container: name }: Container, logFolder: string): P
     return {
       // The engine's own error, if it could not start the container.
       lines: [...log.split(/\r?\n/), State.Error],
+      isRunning: State.Running && !State.Restarting,
       code: State.ExitCode,
       isOutOfMemory: State.OOMKilled,
       hasData,
