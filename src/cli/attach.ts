@@ -87,7 +87,7 @@ async function attachBroken(
   attendance: Attendance,
 ): Promise<void> {
   const file = given.save ?? fileIn(given);
-  print(await outageLines(places, attendance, file ?? 'cluster.yaml'));
+  print(outageLines(places, attendance, file ?? 'cluster.yaml'));
   if (file === undefined)
     print(['', 'For `--on`, first run this again with `--save cluster.yaml`.']);
   if (given.save === undefined) return;

@@ -1,6 +1,6 @@
 import { readClusterFile } from '../cluster/external/cluster-file.ts';
 import { machinesIn } from '../cluster/external/machines.ts';
-import { hasLeader, readAttendance, showsOutage } from '../cluster/external/read-attendance.ts';
+import { outageOf, readAttendance, showsOutage } from '../cluster/external/read-attendance.ts';
 import { ifBroken } from '../etcd/broken-cluster.ts';
 import type { EtcdTarget } from '../etcd/client.ts';
 import { type Diagnosis, diagnose, diagnoseBroken, diagnoseOutage } from '../diagnosis/diagnose.ts';
@@ -93,18 +93,22 @@ function report(diagnosis: Diagnosis, lines: readonly string[], given: Flags): E
 async function examine(given: Flags): Promise<ClusterState | Diagnosis> {
   const named = await readTargets(given, process.env);
   const { on: clusterFile } = given;
-  const places = clusterFile === undefined ? [] : await readClusterFile(clusterFile, process.env);
+  if (clusterFile === undefined)
+    return read(named, given).catch((error: unknown) => diagnoseBroken(ifBroken(error)));
+  const places = await readClusterFile(clusterFile, process.env);
   const [state, attendance] = await Promise.all([
     read(named, given).catch(ifForUser),
     readAttendance(places),
   ]);
-  const { silent: silentMembers } = attendance;
-  if (!(state instanceof DrillError))
-    return { ...state, ...(silentMembers.length > 0 && { silentMembers }) };
-  if (clusterFile === undefined || !showsOutage(attendance)) return diagnoseBroken(ifBroken(state));
-  const hasQuorum = hasLeader(attendance);
-  if (hasQuorum) warnings.write(`drill: Warning: ${state.message}\n`);
-  return diagnoseOutage({ clusterFile, size: places.length, silent: silentMembers, hasQuorum });
+  const outage = outageOf(attendance, clusterFile, places.length);
+  if (state instanceof DrillError) {
+    if (!showsOutage(attendance)) return diagnoseBroken(ifBroken(state));
+    if (outage.hasQuorum) warnings.write(`drill: Warning: ${state.message}\n`);
+    return diagnoseOutage(outage);
+  }
+  // Then that is the state of the member that runs alone.
+  if (outage.alone.length > 0 && !outage.hasQuorum) return diagnoseOutage(outage);
+  return { ...state, ...(outage.silent.length > 0 && { silentMembers: outage.silent }) };
 }
 
 async function read(named: readonly EtcdTarget[], given: Flags): Promise<ClusterState> {

@@ -1,8 +1,12 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { isDown } from '../../diagnosis/down/explain-down.ts';
+import { isDown, type Outage } from '../../diagnosis/down/explain-down.ts';
 import type { SilentMachine, SilentMember } from '../../diagnosis/state/silent-member.ts';
+import { openAdmin } from '../../etcd/admin.ts';
+import type { MemberInfo } from '../../etcd/admin-answers.ts';
+import { openClient } from '../../etcd/client.ts';
+import { EtcdError } from '../../etcd/error.ts';
 import { remedyFor, type Silence } from '../../etcd/explain-silence.ts';
-import { type Answer, askStatus, isAnswer } from '../../etcd/locate-member.ts';
+import { type Answer, answersWithinMs, askStatus, isAnswer } from '../../etcd/locate-member.ts';
 import { DrillError, messageOf } from '../../lib/errors.ts';
 import { describeMember, NotInstalled } from './describe/describe-member.ts';
 import { runsAs } from './describe/description.ts';
@@ -10,33 +14,67 @@ import { readEnd } from './describe/read-end.ts';
 import type { Place } from './identify-members.ts';
 import { openHostShell } from './ssh.ts';
 
-/** Which members of a cluster file answer, and what has happened to the others. */
+/** Which members of a cluster file answer, and what has happened to the others. Empty without hosts or containers. */
 export interface Attendance {
-  readonly answers: readonly Answer[];
+  readonly answers: readonly Attendee[];
+  /** They answer as a cluster of their own, as the first member of kubeadm does if it starts without its data. */
+  readonly alone: readonly Attendee[];
   /** Only those in a unit, a static pod or a container, and those whose host cannot be read. */
   readonly silent: readonly SilentMember[];
 }
 
+export interface Attendee extends Answer {
+  /** Empty if it does not tell, for example because logins need a leader. */
+  readonly listed: readonly MemberInfo[];
+}
+
 export async function readAttendance(places: readonly Place[]): Promise<Attendance> {
+  if (places.every(({ host, container }) => (host ?? container) === undefined))
+    return { answers: [], alone: [], silent: [] };
   const read = await Promise.all(
     places.map(async (place) => {
       const asked = await askStatus(place.target);
-      return isAnswer(asked) ? { answer: asked } : { silent: await readSilent(place, asked) };
+      return isAnswer(asked) ? { answer: { ...asked, listed: await listedBy(asked) } } : { silent: await readSilent(place, asked) };
     }),
   );
+  const all = read.flatMap(({ answer }) => answer ?? []);
+  const alone = all.filter((each) => all.some((other) => isMissedBy(each, other)));
   return {
-    answers: read.flatMap(({ answer }) => answer ?? []),
+    answers: all.filter((each) => !alone.includes(each)),
+    alone,
     silent: read.flatMap(({ silent }) => silent ?? []),
   };
 }
 
 /** Whether members are down. If nothing answers and no host can be read, the fault may be on this machine. */
-export const showsOutage = ({ answers, silent }: Attendance): boolean =>
-  silent.some(isDown) && (answers.length > 0 || silent.some(({ machine }) => machine.value));
+export const showsOutage = ({ answers, alone, silent }: Attendance): boolean =>
+  alone.length > 0 || (silent.some(isDown) && (answers.length > 0 || silent.some(({ machine }) => machine.value)));
 
 /** A learner never forgets its last leader. */
-export const hasLeader = ({ answers }: Attendance): boolean =>
+const hasLeader = ({ answers }: Attendance): boolean =>
   answers.some(({ status }) => status.leader !== undefined && !status.isLearner);
+
+/** The outage of a cluster file with this many members. */
+export const outageOf = (attendance: Attendance, clusterFile: string, size: number): Outage => ({
+  clusterFile,
+  size,
+  silent: attendance.silent,
+  alone: attendance.alone.flatMap(({ listed }) => listed),
+  hasQuorum: hasLeader(attendance),
+});
+
+async function listedBy({ target }: Answer): Promise<MemberInfo[]> {
+  await using client = openClient(target);
+  return await openAdmin(client)
+    .memberList({ linearizable: false }, answersWithinMs)
+    .catch((error: unknown) => (error instanceof EtcdError ? [] : Promise.reject(error)));
+}
+
+/** One that `--force-new-cluster` has left alone has no less data, and may be the right one. */
+function isMissedBy({ listed: [self, another], status }: Attendee, other: Attendee): boolean {
+  const isListed = other.listed.some(({ peerUrls }) => peerUrls.some((url) => self?.peerUrls.includes(url)));
+  return !another && isListed && other.listed.length > 1 && status.raftIndex < other.status.raftIndex;
+}
 
 /** What a member that waits for a quorum looks like. Other errors are about certificates or logins. */
 const noReply = /no (?:connection|answer) within|ECONN|ENOTFOUND|EAI_AGAIN/;

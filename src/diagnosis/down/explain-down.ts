@@ -5,12 +5,16 @@ import type { Problem } from '../rule.ts';
 import type { Exit, SilentMember } from '../state/silent-member.ts';
 import { causeOf } from './exit-causes.ts';
 
+type Named = Pick<SilentMember, 'name'>;
+
 /** A cluster in a cluster file, some of whose members do not answer. */
 export interface Outage {
   readonly clusterFile: string;
   /** How many members the file has. */
   readonly size: number;
   readonly silent: readonly SilentMember[];
+  /** They answer as a cluster of their own, with less data. */
+  readonly alone: readonly Named[];
   readonly hasQuorum: boolean;
 }
 
@@ -20,12 +24,14 @@ export const isDown = ({ machine }: SilentMember): boolean =>
 
 /** A problem for each member that does not answer, and one for the cluster if it has no quorum. */
 export function explainOutage(outage: Outage): Problem[] {
-  const { clusterFile, silent, hasQuorum } = outage;
-  const replace = ({ name }: SilentMember): Advice =>
+  const { clusterFile, silent, alone, hasQuorum } = outage;
+  const replace = ({ name }: Named): Advice =>
     hasQuorum
       ? { remedy: 'Replace it', commands: [replaceCommand(name, clusterFile)] }
       : { remedy: 'It cannot be replaced without a quorum' };
-  const members = silent.map((member) => explainDown(member, replace(member)));
+  const members = [
+...alone.map((member) => explainAlone(member, replace(member))),
+...silent.map((member) => explainDown(member, replace(member)))];
   return hasQuorum ? members : [...members, lostQuorum(outage)];
 }
 
@@ -67,6 +73,15 @@ export function explainDown(member: SilentMember, replace: Advice): Problem {
   };
 }
 
+const explainAlone = ({ name }: Named, replace: Advice): Problem => ({
+  ...replace,
+  code: 'separate-cluster',
+  severity: 'failure',
+  member: name,
+  why: `${name} runs as a cluster of its own: it was probably started without its data`,
+  remedy: `Its clients see other data, and what they write there reaches no other member. ${replace.remedy}`,
+});
+
 const waiting =
   'A member that has started answers only once it is part of a quorum. If it stays silent then, read its log';
 
@@ -76,9 +91,9 @@ function endOf({ code, line }: Exit): string {
 }
 
 /** Members that may have usable data count, so that nobody restores a cluster that only needs a start. */
-function lostQuorum({ clusterFile, size, silent }: Outage): Problem {
+function lostQuorum({ clusterFile, size, silent, alone }: Outage): Problem {
   const needed = quorum(size);
-  const lost = silent.filter(hasLostData);
+  const lost = [...alone, ...silent.filter(hasLostData)];
   const down = silent.filter((member) => isDown(member) && !hasLostData(member));
   const on = `--on ${quoted(clusterFile)}`;
   const restore = `drill restore backups ${on}`;
@@ -100,7 +115,7 @@ function lostQuorum({ clusterFile, size, silent }: Outage): Problem {
       remedy: `Bring back ${nameList(down)}: once ${needed} members are connected, the cluster recovers without loss. Only if that is impossible, save its data and restore that`,
       commands: rescue,
     };
-  const hasAnyData = lost.length < size || lost.some(({ machine }) => machine.value?.hasData);
+  const hasAnyData = lost.length < size || silent.some(({ machine }) => machine.value?.hasData);
   return {
     ...failure,
     code: 'majority-lost',

@@ -97,7 +97,7 @@ export async function compareKeys(
     return {
       ...judged,
       status: 'held',
-      summary: `both have ${amount(keys, 'key')} at revision ${revision}`,
+      summary: `${amount(keys, 'key')} at revision ${revision}, as on ${other.name}`,
     };
   const summary = `${name} has ${amount(keys, 'key')} at revision ${revision}, but ${other.name} has ${expected}`;
   const message = `${summary}. Run \`drill diagnose\` to find the member with wrong data`;

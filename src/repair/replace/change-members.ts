@@ -78,6 +78,7 @@ export const addition = (change: Change): ClientPart => ({
   script: [
     `add() { new=$(entry) && { [ -n "$new" ] || ctl member add ${quoted(change.name)} --learner --peer-urls=${quoted(change.peerUrls.join(','))} >/dev/null; }; }`,
     'retry 30 add',
+    'ctl endpoint health # afterwards, every voter knows the learner',
   ],
 });
 

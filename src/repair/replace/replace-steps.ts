@@ -101,12 +101,12 @@ export async function replaceSteps(replacement: Replacement): Promise<Step[]> {
     { id: 'promote', title: `Promote ${name}`, client: promotion(change) },
     {
       id: 'verify',
-      title: `Compare ${name} with ${witness.name}`,
+      title: `Verify ${name}`,
       client: {
         perform: async (signal) => ({
           verdict: await compareKeys(change, await asItself.locate(), signal),
         }),
-        script: ['ctl member list'],
+        script: [`at ${asItself.endpoint} endpoint health`, 'ctl member list'],
       },
     },
   ];

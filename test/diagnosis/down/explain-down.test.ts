@@ -23,7 +23,7 @@ const empty = (name: string) => silent(name, { code: 0 }, false);
 const damaged = (name: string) => silent(name, { code: 1, line: 'walpb: crc mismatch' });
 const unread: SilentMember = { name: 'h', address: 'h:2379', error: 'timeout', machine: { unseen: 'No route.' } };
 const explain = (hasQuorum: boolean, ...members: SilentMember[]) =>
-  explainOutage({ clusterFile: 'c.yaml', size: 3, silent: members, hasQuorum });
+  explainOutage({ clusterFile: 'c.yaml', size: 3, silent: members, alone: [], hasQuorum });
 const replace = 'drill replace m3 --on c.yaml';
 
 test.for([
@@ -88,6 +88,13 @@ test('recommends no restore if members only refuse the certificate of drill', ()
   expect(problems.map(({ code }) => code)).toEqual(['waiting', 'waiting', 'lost-data', 'no-leader']);
   expect(problems[0]?.remedy).toBe('Add `--cert`');
   expect(problems.flatMap(({ commands = [] }) => commands)).toEqual([]);
+});
+
+test('a member that runs as a cluster of its own counts as lost', () => {
+  const outage = { clusterFile: 'c.yaml', size: 3, alone: [{ name: 'm3' }] };
+  expect(explainOutage({ ...outage, silent: [], hasQuorum: true })).toMatchObject([{ code: 'separate-cluster', commands: [replace] }]);
+  const problems = explainOutage({ ...outage, silent: [empty('m2')], hasQuorum: false });
+  expect(problems.at(-1)?.code).toBe('majority-lost');
 });
 
 const withDamagedMember = { m3: down, clusterFile: 'c.yaml', silentMembers: [damaged('m3')] };

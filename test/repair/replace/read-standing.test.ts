@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { FoundMember } from '../../../src/etcd/find-members.ts';
 import { standingIn } from '../../../src/repair/replace/read-standing.ts';
 
-/** A letter for each of m1, m2 …: `u` is up, `d` is down, `c` is cut off, `l` is a learner, and `-` is not listed. */
+/** A letter for each of m1, m2 …: `u` is up, `d` is down, `c` is cut off, `l` is a learner, `-` is not listed, and `s` runs although it is not. */
 function standing(
   states: string,
   member = { name: 'm1', peerUrls: ['http://m1:2380'] },
@@ -19,9 +19,9 @@ function standing(
     };
     return { state, name, info, status: { version, ...(state !== 'c' && { leader: '2a' }) } };
   });
-  const members = all.filter(({ state }) => 'ucl'.includes(state));
+  const members = all.filter(({ state }) => 'ucls'.includes(state));
   const cluster = {
-    listed: all.filter(({ state }) => state !== '-').map(({ info }) => info),
+    listed: all.filter(({ state }) => !'-s'.includes(state)).map(({ info }) => info),
     members: members as unknown as FoundMember[],
     behind: new Map(
       members.filter(({ name }) => name !== 'm1').map(({ name, info }) => [name, [info.id]]),
@@ -47,6 +47,7 @@ test.for([
   ['uuc', 'would cost the quorum'],
   ['uuudd', 'would cost the quorum'],
   ['duuud', '`etcdctl member remove 5a`'],
+  ['-us', 'The member at m3 runs, but the leader does not list it'],
   ['duul', 'm4 is a learner'],
 ])('refuses to replace m1 in the cluster %s', ([states = '', why]) => {
   expect(() => standing(states)).toThrow(why);
