@@ -3,7 +3,11 @@ import { parseClusterFile, readClusterFile } from '../cluster/external/cluster-f
 import { findContainers } from '../cluster/external/find-containers.ts';
 import type { Place } from '../cluster/external/identify-members.ts';
 import { limitsOf } from '../cluster/external/limits.ts';
-import { type Attendance, readAttendance, showsOutage } from '../cluster/external/read-attendance.ts';
+import {
+  type Attendance,
+  readAttendance,
+  showsOutage,
+} from '../cluster/external/read-attendance.ts';
 import type { SurveyedMember } from '../cluster/external/survey.ts';
 import { whyNotWrite } from '../cluster/external/warnings.ts';
 import { connectEngine } from '../docker/connect-engine.ts';

@@ -34,7 +34,9 @@ export async function readAttendance(places: readonly Place[]): Promise<Attendan
   const read = await Promise.all(
     places.map(async (place) => {
       const asked = await askStatus(place.target);
-      return isAnswer(asked) ? { answer: { ...asked, listed: await listedBy(asked) } } : { silent: await readSilent(place, asked) };
+      return isAnswer(asked)
+        ? { answer: { ...asked, listed: await listedBy(asked) } }
+        : { silent: await readSilent(place, asked) };
     }),
   );
   const all = read.flatMap(({ answer }) => answer ?? []);
@@ -48,7 +50,8 @@ export async function readAttendance(places: readonly Place[]): Promise<Attendan
 
 /** Whether members are down. If nothing answers and no host can be read, the fault may be on this machine. */
 export const showsOutage = ({ answers, alone, silent }: Attendance): boolean =>
-  alone.length > 0 || (silent.some(isDown) && (answers.length > 0 || silent.some(({ machine }) => machine.value)));
+  alone.length > 0 ||
+  (silent.some(isDown) && (answers.length > 0 || silent.some(({ machine }) => machine.value)));
 
 /** A learner never forgets its last leader. */
 const hasLeader = ({ answers }: Attendance): boolean =>
@@ -72,8 +75,12 @@ async function listedBy({ target }: Answer): Promise<MemberInfo[]> {
 
 /** One that `--force-new-cluster` has left alone has no less data, and may be the right one. */
 function isMissedBy({ listed: [self, another], status }: Attendee, other: Attendee): boolean {
-  const isListed = other.listed.some(({ peerUrls }) => peerUrls.some((url) => self?.peerUrls.includes(url)));
-  return !another && isListed && other.listed.length > 1 && status.raftIndex < other.status.raftIndex;
+  const isListed = other.listed.some(({ peerUrls }) =>
+    peerUrls.some((url) => self?.peerUrls.includes(url)),
+  );
+  return (
+    !another && isListed && other.listed.length > 1 && status.raftIndex < other.status.raftIndex
+  );
 }
 
 /** What a member that waits for a quorum looks like. Other errors are about certificates or logins. */
@@ -84,7 +91,11 @@ async function readSilent(place: Place, silence: Silence): Promise<SilentMember 
   const where = host ?? container;
   if (where === undefined) return undefined;
   const error = messageOf(silence.error);
-  const seen = { address: target.address, error, remedy: noReply.test(error) ? undefined : remedyFor(silence) };
+  const seen = {
+    address: target.address,
+    error,
+    remedy: noReply.test(error) ? undefined : remedyFor(silence),
+  };
   try {
     const { name, ...machine } = await readMachine(place);
     return { ...seen, name, machine: { value: machine } };

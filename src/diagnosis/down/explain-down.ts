@@ -30,8 +30,9 @@ export function explainOutage(outage: Outage): Problem[] {
       ? { remedy: 'Replace it', commands: [replaceCommand(name, clusterFile)] }
       : { remedy: 'It cannot be replaced without a quorum' };
   const members = [
-...alone.map((member) => explainAlone(member, replace(member))),
-...silent.map((member) => explainDown(member, replace(member)))];
+    ...alone.map((member) => explainAlone(member, replace(member))),
+    ...silent.map((member) => explainDown(member, replace(member))),
+  ];
   return hasQuorum ? members : [...members, lostQuorum(outage)];
 }
 
@@ -105,7 +106,8 @@ function lostQuorum({ clusterFile, size, silent, alone }: Outage): Problem {
       ...failure,
       code: 'no-leader',
       why: 'enough members run for a quorum, but none reports a leader',
-      remedy: 'Check that drill may connect to them, and that they reach each other on their peer ports',
+      remedy:
+        'Check that drill may connect to them, and that they reach each other on their peer ports',
     };
   if (size - lost.length >= needed)
     return {

@@ -65,7 +65,8 @@ export function standingIn(
       `${name} has the name or peer URL of the member that answers at ${elsewhere}. Correct its settings, or the cluster file.`,
     );
   // Its data may be the right one, as beside a first member that has started a new cluster.
-  const [stranger] = [...behind].find(([, ids]) => !listed.some(({ id }) => ids.includes(id))) ?? [];
+  const [stranger] =
+    [...behind].find(([, ids]) => !listed.some(({ id }) => ids.includes(id))) ?? [];
   if (stranger !== undefined)
     throw new DrillError(
       `The member at ${stranger} runs, but the leader does not list it, so drill cannot tell which data ${name} needs. ${diagnose} says what to do.`,

@@ -98,7 +98,12 @@ export async function replaceSteps(replacement: Replacement): Promise<Step[]> {
       commands: [[...stop, ...withFile(() => `rm -f ${file}`), host.start]],
       client: answering(change, asItself, startsWithinMs),
     },
-    { id: 'promote', title: `Promote ${name}`, client: promotion(change) },
+    {
+      id: 'promote',
+      title: `Promote ${name}`,
+      effect: `${name} was replaced`,
+      client: promotion(change),
+    },
     {
       id: 'verify',
       title: `Verify ${name}`,

@@ -21,7 +21,12 @@ const silent = (name: string, exit: Exit | undefined, hasData = true): SilentMem
 const stopped = (name: string) => silent(name, { code: 0 });
 const empty = (name: string) => silent(name, { code: 0 }, false);
 const damaged = (name: string) => silent(name, { code: 1, line: 'walpb: crc mismatch' });
-const unread: SilentMember = { name: 'h', address: 'h:2379', error: 'timeout', machine: { unseen: 'No route.' } };
+const unread: SilentMember = {
+  name: 'h',
+  address: 'h:2379',
+  error: 'timeout',
+  machine: { unseen: 'No route.' },
+};
 const explain = (hasQuorum: boolean, ...members: SilentMember[]) =>
   explainOutage({ clusterFile: 'c.yaml', size: 3, silent: members, alone: [], hasQuorum });
 const replace = 'drill replace m3 --on c.yaml';
@@ -85,14 +90,21 @@ test.for([
 test('recommends no restore if members only refuse the certificate of drill', () => {
   const refusing = (name: string) => ({ ...silent(name, undefined), remedy: 'Add `--cert`.' });
   const problems = explain(false, refusing('m1'), refusing('m2'), empty('m3'));
-  expect(problems.map(({ code }) => code)).toEqual(['waiting', 'waiting', 'lost-data', 'no-leader']);
+  expect(problems.map(({ code }) => code)).toEqual([
+    'waiting',
+    'waiting',
+    'lost-data',
+    'no-leader',
+  ]);
   expect(problems[0]?.remedy).toBe('Add `--cert`');
   expect(problems.flatMap(({ commands = [] }) => commands)).toEqual([]);
 });
 
 test('a member that runs as a cluster of its own counts as lost', () => {
   const outage = { clusterFile: 'c.yaml', size: 3, alone: [{ name: 'm3' }] };
-  expect(explainOutage({ ...outage, silent: [], hasQuorum: true })).toMatchObject([{ code: 'separate-cluster', commands: [replace] }]);
+  expect(explainOutage({ ...outage, silent: [], hasQuorum: true })).toMatchObject([
+    { code: 'separate-cluster', commands: [replace] },
+  ]);
   const problems = explainOutage({ ...outage, silent: [empty('m2')], hasQuorum: false });
   expect(problems.at(-1)?.code).toBe('majority-lost');
 });
