@@ -31,6 +31,11 @@ import { objectsKept } from './objects-kept.ts';
 import { oldWatches } from './old-watches.ts';
 import { oneLeaderPerTerm } from './one-leader-per-term.ts';
 import { othersSpared } from './others-spared.ts';
+import { probeAvailable } from './probe-available.ts';
+import { probeCurrent } from './probe-current.ts';
+import { probeDurable } from './probe-durable.ts';
+import { probeExclusive } from './probe-exclusive.ts';
+import { probesBack } from './probes-back.ts';
 import { recoversWithin } from './recovers-within.ts';
 import { rehearsalAssertions } from './rehearsal-checks.ts';
 import { serializableAnswers } from './serializable-answers.ts';
@@ -58,6 +63,15 @@ export const kubernetesAssertions: readonly (() => Assertion)[] = [
   objectsKept,
   apiServersCurrent,
   informersCurrent,
+];
+
+/** What the expectations of an application are judged by. */
+export const probeChecks: readonly Check[] = [
+  probeAvailable,
+  probesBack,
+  probeExclusive,
+  probeDurable,
+  probeCurrent,
 ];
 
 /** The checks that drills choose from. */
@@ -126,7 +140,7 @@ const makers = new Map<string, Maker>([
   ...[...generalAssertions, ...rehearsalAssertions, ...kubernetesAssertions].map(
     (make) => [make().name, make] as const,
   ),
-  ...chosen.map((make) => [make.check, make] as const),
+  ...[...chosen, ...probeChecks].map((make) => [make.check, make] as const),
 ]);
 
 /** Every assertion's name, as on the command line. */

@@ -15,6 +15,8 @@ export interface Fault {
   readonly targets: readonly string[];
   /** The kind of file that it damages: `db`, `wal` or `snapshot`. */
   readonly file?: string;
+  /** The container of the application that it parts from etcd. */
+  readonly client?: string;
   /** The links whose packets it delays, drops or changes. */
   readonly shaped?: Cut['links'];
   /** Whether it lasted. Damage and resets are over as soon as they are injected. */
@@ -140,6 +142,7 @@ function faultOf(
     title,
     ...(effect !== undefined && { effect }),
     targets,
+    ...clientOf(injecting),
     ...(injecting.shaped && { shaped: injecting.shaped }),
     isLasting: undo !== 'irreversible' && momentary !== true,
     ...(momentary && { isMomentary: true }),
@@ -166,6 +169,9 @@ function faultOf(
     doubts: doubtsOf(title, life),
   };
 }
+
+const clientOf = ({ traits, parameters: { client } }: JournalEventOf<'fault.injecting'>) =>
+  traits?.includes('parts-client') && typeof client === 'string' && { client };
 
 const leaderAt = (run: RecordedRun, { cut, t }: JournalEventOf<'fault.injecting'>): string | null =>
   cut?.leader ?? eventsOf(run, 'leader').findLast((report) => report.t <= t)?.leader ?? null;

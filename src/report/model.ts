@@ -15,6 +15,7 @@ import { leadershipOf } from './model/leadership.ts';
 import { metricSeries } from './model/metrics.ts';
 import { applicationOf, outagesOf } from './model/outages.ts';
 import { outcomeOf } from './model/outcome.ts';
+import { probeLanes } from './model/probes.ts';
 import { proofsOf } from './model/proof.ts';
 
 /**
@@ -85,6 +86,7 @@ function modelOf(run: RecordedRun) {
     application,
     outages: outagesOf(verdicts, activity, application),
     activity,
+    probes: probeLanes(run),
     alerts: alertLanes(run, durationMs),
     metrics: metricSeries(run, Math.max(activity.bucketMs, sampledEveryMs)),
     warnings: eventsOf(run, 'warning'),

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { applicationHeader } from '../probes.ts';
 import { verdict } from '../verdict.ts';
 import { faultTrait } from './fault-traits.ts';
 
@@ -117,6 +118,8 @@ export const journalEvent = z.discriminatedUnion('type', [
     ),
     /** A restore or a replacement on a real cluster: it has no load and no seed. */
     isRepair: z.literal(true).optional(),
+    /** Only with `--app`, `--probe` or an application of the scenario. */
+    application: applicationHeader.optional(),
     /** Why the drill must fail; absent if this is no control run. */
     control: z.string().optional(),
     /** The checks of which at least one must fail then, and others that may. Older journals lack it. */

@@ -34,5 +34,7 @@ export const faultTrait = z.enum([
   'leaves-backoff',
   /** It comes and goes, as its parameters `on`, `off` and `cycles` say. */
   'repeats',
+  /** It keeps the client in its parameter `client` from hearing etcd in time. */
+  'parts-client',
 ]);
 export type FaultTrait = z.infer<typeof faultTrait>;

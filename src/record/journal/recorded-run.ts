@@ -3,6 +3,7 @@ import { parseJson } from '../../lib/parse-json.ts';
 import { alertObservations } from '../alerts.ts';
 import type { History } from '../history/history.ts';
 import { informerEvent, objects, objectWrite } from '../objects.ts';
+import { probeObservations } from '../probes.ts';
 import { action } from '../sequence.ts';
 import type { JournalEvent, JournalEventOf } from './events.ts';
 
@@ -156,6 +157,7 @@ const user = z.object({
 /** The observations that checks and reports read, by name. Drills record more, which the journal only shows. */
 const schemas = {
   ...alertObservations,
+  ...probeObservations,
   alarm: z.object({ alarm: z.string() }),
   'api-server': apiServer,
   application: z.object({
@@ -183,6 +185,8 @@ const schemas = {
     wasKept: z.boolean().optional(),
   }),
   'certificate-shown': certificateShown,
+  /** A container of the application. */
+  client: z.object({ name: z.string() }),
   defragmented: z.object({
     startedMs: ms,
     durationMs: ms,

@@ -1,9 +1,10 @@
 import type { Verdict, Violation } from '../../record/verdict.ts';
 import { amount, count } from '../../lib/format.ts';
+import { isAboutApplication } from './probes.ts';
 
 /** The checks of a run, in the order in which reports show them. */
 export interface Checks {
-  /** Failed ones first, among them lost writes, then inconclusive ones. */
+  /** Failed ones first, among them those of the application and lost writes, then inconclusive ones. */
   readonly open: readonly Verdict[];
   /** Passed and skipped checks that the drill chose. */
   readonly own: readonly Verdict[];
@@ -21,7 +22,11 @@ export function sortedChecks(
   const isGeneral = ({ assertion }: Verdict): boolean => generalChecks.has(assertion);
   return {
     open: [
-      ...withStatus('violated').toSorted((a, b) => lostWrites(b) - lostWrites(a)),
+      ...withStatus('violated').toSorted(
+        (a, b) =>
+          Number(isAboutApplication(b)) - Number(isAboutApplication(a)) ||
+          lostWrites(b) - lostWrites(a),
+      ),
       ...withStatus('inconclusive'),
     ],
     own: done.filter((verdict) => !isGeneral(verdict)),

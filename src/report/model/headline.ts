@@ -1,11 +1,12 @@
 import { electionsOf, wasAskedFor } from '../../facts/elections.ts';
 import type { Fault } from '../../facts/faults.ts';
 import { mayHaveUndoneMore } from '../../facts/objects.ts';
+import { probesOf } from '../../facts/probes.ts';
 import { recoveriesOf, recoveryParts, recoveryTimeMs, serviceAfter } from '../../facts/steps.ts';
 import { stopsBeside } from '../../facts/stops.ts';
 import { lengthOf } from '../../facts/span.ts';
 import { listed } from '../../lib/listed.ts';
-import { eventsOf, type RecordedRun } from '../../record/journal/recorded-run.ts';
+import { eventsOf, observed, type RecordedRun } from '../../record/journal/recorded-run.ts';
 import type { Measurement, Verdict } from '../../record/verdict.ts';
 import { amount, count, duration, sentenceCase } from '../../lib/format.ts';
 import type { Activity } from './activity.ts';
@@ -13,6 +14,7 @@ import { type Changes, changesOf } from './changes.ts';
 import { type Checks, failuresOf } from './checks.ts';
 import { membershipOf } from './membership.ts';
 import { lostByKill, type RunOutcome } from './outcome.ts';
+import { isAboutApplication } from './probes.ts';
 import { representative } from './key-figures.ts';
 
 const mostPhases = 3;
@@ -26,14 +28,43 @@ export interface HeadlineFacts extends Changes {
 
 /** What the drill did, what happened, and the result, which comes first if the run did not pass. */
 export function headlineOf(facts: HeadlineFacts): string {
-  const story = [changesOf(facts), membershipOf(facts.run), consequences(facts)];
+  const { run, outcome } = facts;
+  const probes = probesOf(run);
+  const effects = consequences(facts);
+  const story = [
+    changesOf(facts),
+    membershipOf(run),
+    effects && probes.length > 0 ? `in etcd, ${effects}` : effects,
+  ];
   const result = resultOf(facts);
-  const { kind } = facts.outcome;
-  const sentences = kind === 'held' ? [...story, result] : [result, failureBefore(facts), ...story];
-  const members = eventsOf(facts.run, 'cluster.started').flatMap((started) => started.members);
+  const sentences =
+    outcome.kind === 'held'
+      ? [...ofApplication(facts), ...story, result]
+      : [...withApplication(result, facts), failureBefore(facts), ...story];
+  const members = eventsOf(run, 'cluster.started').flatMap((started) => started.members);
+  const names = [...members, ...probes, ...observed(run, 'client')];
   return sentences
-    .flatMap((one) => (one === undefined ? [] : [sentenceCase(withFullStop(one), members)]))
+    .flatMap((one) => (one === undefined ? [] : [sentenceCase(withFullStop(one), names)]))
     .join(' ');
+}
+
+const mostOfApplication = 5;
+
+/** What the checks of the application found, failures first. */
+const ofApplication = ({ checks }: HeadlineFacts): string[] =>
+  [...failuresOf(checks.open), ...checks.own]
+    .filter(isAboutApplication)
+    .slice(0, mostOfApplication)
+    .map(({ summary }) => summary);
+
+/** The result of a run that did not pass, beside the checks of the application, none of which is told twice. */
+function withApplication(result: string, facts: HeadlineFacts): string[] {
+  const failures = failuresOf(facts.checks.open);
+  if (!failures.some(isAboutApplication)) return [result, ...ofApplication(facts)];
+  if (facts.outcome.kind !== 'violated') return [result];
+  const ofEtcd = failures.filter((verdict) => !isAboutApplication(verdict));
+  const more = ofEtcd.length === 0 ? [] : [`${amount(ofEtcd.length, 'check')} of etcd failed`];
+  return [...ofApplication(facts), ...more];
 }
 
 /** What had failed in a run that ended for another reason. */

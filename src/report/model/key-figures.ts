@@ -1,4 +1,5 @@
 import type { Measurement, Verdict } from '../../record/verdict.ts';
+import { isAboutApplication } from './probes.ts';
 import type { Activity } from './activity.ts';
 import type { Fault } from '../../facts/faults.ts';
 import type { Span } from '../../facts/span.ts';
@@ -36,7 +37,7 @@ export const representative = (verdicts: readonly Verdict[]): Measurement[] =>
     ),
   );
 
-/** At most six figures: election time, RTO and RPO first, then the fault and the load, if any. */
+/** At most six figures: those of the application, election time, RTO and RPO, then the fault and the load, if any. */
 export function keyFigures(
   verdicts: readonly Verdict[],
   activity: Pick<Activity, 'longestWriteGap' | 'acknowledgedWrites'> | null,
@@ -52,18 +53,33 @@ export function keyFigures(
   const proved = faults
     .filter(({ proof, isMomentary }) => proof === 'proved' && !isMomentary)
     .map(({ startMs, endMs, absentMs }) => ({ startMs, endMs: endMs - absentMs }));
-  const figures: Omit<Measurement, 'name'>[] = [
-    ...sought.map((measurement) => {
-      const { name: _, ...figure } = measurement;
-      return figure;
-    }),
+  const probed = verdicts.filter(isAboutApplication);
+  const ofEtcd = (figure: Figure): Figure =>
+    probed.length === 0 ? figure : { ...figure, label: `${figure.label} (etcd)` };
+  const figures: Figure[] = [
+    ...ofApplication(probed).map(unnamed),
+    ...sought.map(unnamed).map(ofEtcd),
     ...longest(proved.length > 1 ? 'Longest fault' : 'Fault active', proved),
-    ...(activity === null ? [] : seenByClients(activity, measured)),
+    ...(activity === null ? [] : seenByClients(activity, measured)).map(ofEtcd),
   ];
-  return figures
-    .slice(0, most)
-    .map((figure) => ({ ...figure, missedBound: figure.value > (figure.bound ?? Infinity) }));
+  return figures.slice(0, most).map((figure) => ({ ...figure, missedBound: isMissed(figure) }));
 }
+
+type Figure = Omit<Measurement, 'name'>;
+
+function unnamed(measurement: Measurement): Figure {
+  const { name: _, ...figure } = measurement;
+  return figure;
+}
+
+const isMissed = ({ value, bound = Infinity }: Figure): boolean => value > bound;
+
+/** Those that missed their limit first. They leave room for etcd's. */
+const ofApplication = (verdicts: readonly Verdict[]): Measurement[] =>
+  verdicts
+    .flatMap(({ measurements }) => measurements)
+    .toSorted((one, other) => Number(isMissed(other)) - Number(isMissed(one)))
+    .slice(0, most - 2);
 
 /** The recovery time of the cluster is the same, unless a longer pause came after the fault. */
 const isTold = ({ startMs, endMs }: Span, measured: readonly Measurement[]): boolean =>

@@ -15,8 +15,9 @@ import { type Layout, hanging } from './layout.ts';
 
 /** The figures of a run in full, for `--verbose`. */
 export function closing(model: ReportModel, { paint, columns }: Layout): string[] {
+  const width = Math.max(30, ...model.keyFigures.map(({ label }) => label.length));
   const row = (label: string, text: string): string[] =>
-    hanging(`  ${paint('dim', label.padEnd(30))} `, text, columns);
+    hanging(`  ${paint('dim', label.padEnd(width))} `, text, columns);
   return [
     '',
     ...model.keyFigures.flatMap((figure) => row(visible(figure.label), figureText(figure, paint))),
@@ -29,7 +30,7 @@ export function closing(model: ReportModel, { paint, columns }: Layout): string[
     ...(model.application
       ? row('Application (stock etcd3)', visible(feltText(model.application)))
       : []),
-    `  ${paint('dim', 'Run again'.padEnd(30))} ${visible(model.header.command)}`,
+    `  ${paint('dim', 'Run again'.padEnd(width))} ${visible(model.header.command)}`,
   ];
 }
 

@@ -6,7 +6,7 @@ import { html, type Part, type Safe, endRows, scrolling, table } from '../html.t
 const mostLines = 400;
 const mostCharacters = 500;
 
-/** The journal without the events that are too many: metrics, and calls of users whose permissions are tested. */
+/** The journal without the events that are too many: metrics, and calls of probes and of users whose permissions are tested. */
 export function journalSection({ journal }: ReportModel): Safe {
   const lines = journal.filter((event) => event.type !== 'metrics' && !isCall(event));
   const samples = journal.length - lines.length;
@@ -26,7 +26,7 @@ export function journalSection({ journal }: ReportModel): Safe {
 }
 
 const isCall = (event: JournalEvent): boolean =>
-  event.type === 'observation' && event.name === 'call';
+  event.type === 'observation' && ['call', 'probe-answer', 'probe-key'].includes(event.name);
 
 function cellsOf(event: JournalEvent): Part[] {
   // Parsing sorts the fields as in the schema, so that live and saved runs look the same.

@@ -6,6 +6,7 @@ import { timeAxis, type TimeAxis, canvas } from '../charts/frame.ts';
 import { latencyChart } from '../charts/latency.ts';
 import { leadersChart } from '../charts/leaders.ts';
 import { metricChart } from '../charts/metrics.ts';
+import { probesChart } from '../charts/probes.ts';
 import { stepsChart } from '../charts/steps.ts';
 import { memberOperationsChart, throughputChart } from '../charts/throughput.ts';
 import { html, type Safe } from '../html.ts';
@@ -40,7 +41,8 @@ export function timelineSection(model: ReportModel): Safe {
         </pattern>
       </defs>
     </svg>
-    ${axisRow(axis)} ${stepsChart(shared, model)} ${leadersChart(shared, leadership)}
+    ${axisRow(axis)} ${stepsChart(shared, model)}
+    ${probesChart(shared, model.probes)}${leadersChart(shared, leadership)}
     ${alertsChart(shared, model.alerts)}
     ${hasLoad ? null : html`<p class="empty">There are no operations to show.</p>`}
     ${memberOperationsChart(shared, activity)} ${hasLoad ? throughputChart(shared, activity) : null}

@@ -1,0 +1,53 @@
+import { expect, test } from 'vitest';
+import { probeAvailable } from '../../src/assertions/probe-available.ts';
+import { probeExclusive } from '../../src/assertions/probe-exclusive.ts';
+import type { JournalEvent } from '../../src/record/journal/events.ts';
+import type { Verdict } from '../../src/record/verdict.ts';
+import { reportModel } from '../../src/report/model.ts';
+import { attempts, downBetween, probedRun, upBetween } from '../fixtures/probed-run.ts';
+import { heldVerdicts, violatedVerdict } from '../fixtures/verdicts.ts';
+
+function modelOf(events: readonly JournalEvent[], ofEtcd: readonly Verdict[], atMostOne = false) {
+  const check = atMostOne
+    ? probeExclusive({ probe: 'db' })
+    : probeAvailable({ probe: 'db', maxGap: '3s' });
+  const verdicts = [...ofEtcd, check.judge(probedRun(events))];
+  const outcome = verdicts.some(({ status }) => status === 'violated') ? 'violated' : 'held';
+  const end: JournalEvent[] = [
+    ...verdicts.map((verdict): JournalEvent => ({ type: 'verdict', t: 31_000, verdict })),
+    { type: 'run.ended', t: 31_000, outcome, exitCode: outcome === 'held' ? 0 : 1, reasons: [] },
+  ];
+  return reportModel(probedRun([...events, ...end], { atMostOne }));
+}
+
+test('the application comes first, and the figures of etcd say whose they are', () => {
+  const { headline, keyFigures } = modelOf(
+    attempts('a', () => ({})),
+    heldVerdicts,
+  );
+  expect(headline).toMatch(/^db: never down\. .* In etcd, .*no acknowledged write was lost\./);
+  expect(keyFigures.slice(0, 2).map(({ label }) => label)).toEqual([
+    'db: longest outage',
+    'Time to elect (etcd)',
+  ]);
+});
+
+test('its failure comes before those of etcd, and is told once', () => {
+  const { headline, probes } = modelOf(attempts('a', downBetween(12_000, 17_000)), [
+    violatedVerdict,
+  ]);
+  expect(headline).toMatch(/^db: down for 5.01 s [^]*”\. 1 check of etcd failed\./);
+  expect(headline.split('db:')).toHaveLength(2);
+  expect(probes[0]?.spans.filter(({ state }) => state === 'down')).toMatchObject([
+    { startMs: 12_000, endMs: 17_010 },
+  ]);
+});
+
+test('a probe with one holder has a lane for each place', () => {
+  const events = [...attempts('a', upBetween(0, 18_000)), ...attempts('b', downBetween(0, 12_000))];
+  const lanes = modelOf(events, heldVerdicts, true).probes;
+  expect(lanes.map(({ name, spans }) => [name, ...spans.map(({ state }) => state)])).toEqual([
+    ['db on a', 'holds', 'overlap'],
+    ['db on b', 'holds', 'overlap'],
+  ]);
+});
