@@ -2,6 +2,7 @@
 
 // Drills, their parameters and their configuration
 export {
+  anyName,
   choice,
   duration,
   flag,
@@ -9,12 +10,14 @@ export {
   type ParameterValues,
   version,
 } from './lib/parameters.ts';
+export type { ApplicationDefinition } from './application/application-file.ts';
 export { defineConfig, type DrillConfig } from './run/config.ts';
 export { type Scenario, scenario } from './run/scenario.ts';
 export type { Stage, StageWatch, StepName } from './run/stage.ts';
 
 // The cluster and its clients
 export { type Restore, restoreMembers } from './backup/restore/restore-members.ts';
+export type { Client } from './cluster/client.ts';
 export { type Cluster, withElection } from './cluster/cluster.ts';
 export { disksOf, keepMounted, unmountKept } from './cluster/member-disk.ts';
 export type { Member } from './cluster/member.ts';
@@ -39,6 +42,10 @@ export {
   type PreparedFault,
   type Undo,
 } from './cluster/fault.ts';
+export { clientCut } from './faults/client/client-cut.ts';
+export { clientDelay } from './faults/client/client-delay.ts';
+export { clientFreeze } from './faults/client/client-freeze.ts';
+export { clientReset } from './faults/client/client-reset.ts';
 export { byHand } from './faults/define-fault.ts';
 export { bitFlip, flipBit } from './faults/disk/bit-flip.ts';
 export { dataLoss } from './faults/disk/data-loss.ts';

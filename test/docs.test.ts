@@ -41,7 +41,10 @@ test('every drill has a description, a short version and a control', async () =>
 });
 
 test('the table has the duration and requirements of every drill, and no others', async () => {
-  const every = await loadScenarios([everyBuiltIn]);
+  // How long a drill for clients takes depends on the application.
+  const every = (await loadScenarios([everyBuiltIn])).filter(
+    ({ scenario }) => !scenario.definition.breaksClients,
+  );
   expect([...readMeasured().keys()].toSorted()).toEqual(every.map(({ name }) => name).toSorted());
 });
 

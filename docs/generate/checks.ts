@@ -1,5 +1,10 @@
 import type { Assertion } from '../../src/assertions/assertion.ts';
-import { chosen, generalAssertions, kubernetesAssertions } from '../../src/assertions/registry.ts';
+import {
+  chosen,
+  generalAssertions,
+  kubernetesAssertions,
+  probeChecks,
+} from '../../src/assertions/registry.ts';
 import { rehearsalAssertions } from '../../src/assertions/rehearsal-checks.ts';
 import { converges } from '../../src/assertions/converges.ts';
 import { durable } from '../../src/assertions/durable.ts';
@@ -29,6 +34,12 @@ export function checksPage(exported: readonly Declared[]): string[] {
       'reads inside transactions.',
     '## With `--kubernetes`',
     titles(kubernetesAssertions),
+    '## With an application',
+    'Its [probes](../application.md) choose them.',
+    table(
+      ['check', 'what must hold'],
+      probeChecks.map(({ check, title }) => [code(check), title]),
+    ),
     '## In a rehearsal',
     titles(rehearsalAssertions),
     '## For scenarios',

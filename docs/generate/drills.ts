@@ -20,7 +20,7 @@ function drillsTable(
       definition.summary,
       definition.control ? settings(definition.control.set) : '',
       run ? `${run.seconds} s` : '',
-      run ? needsOf(run) : '',
+      run ? needsOf(run) : 'an [application](../application.md) with a Compose file',
     ];
   });
   const columns = [

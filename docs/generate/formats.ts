@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { applicationFile, probeFields } from '../../src/application/application-file.ts';
 import { manifestSchema } from '../../src/backup/take/manifest.ts';
 import { clusterFile } from '../../src/cluster/external/cluster-file.ts';
 import { planSchema } from '../../src/gameday/plan.ts';
@@ -14,6 +15,11 @@ import { fieldsOf } from './source.ts';
 /** The files that have a JSON schema, by its name in `docs/`. */
 export const schemas = {
   cluster: { schema: clusterFile, io: 'output', file: '[A cluster file](#cluster-file)' },
+  application: {
+    schema: applicationFile,
+    io: 'input',
+    file: '[An application file](#application-file)',
+  },
   gameday: {
     schema: planSchema,
     io: 'input',
@@ -48,6 +54,11 @@ export const formatsPage = (): string[] => [
   '## Cluster file',
   '`drill attach --save FILE` writes this YAML file, and `--on FILE` reads it.',
   schemaTable(clusterFile),
+  '## Application file',
+  'A YAML file for `--app`. Its paths and commands are relative to its folder.',
+  schemaTable(applicationFile),
+  'Each probe has these fields:',
+  schemaTable(probeFields),
   '## Plan of a game day',
   'A YAML file for `drill gameday`. Its paths are relative to the plan.',
   schemaTable(planSchema),

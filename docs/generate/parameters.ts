@@ -28,6 +28,8 @@ function allowed(parameter: Parameter): string {
       return `${parameter.min} to ${parameter.max}`;
     case 'version':
       return 'a version such as `3.6.16`';
+    case 'name':
+      return 'a name';
     case 'flag':
       return '`true`, `false`';
   }

@@ -44,6 +44,7 @@ export function failedRun(run: RecordedRun, check?: string): FailedRun {
       '--etcd',
       etcd,
       ...(start.spec['kubernetes'] === true ? ['--kubernetes'] : []),
+      ...(start.application?.file === undefined ? [] : ['--app', start.application.file]),
       ...[...start.command.matchAll(/ (--(?:power-cuts|operations|timeout)) (\S+)/g)].flatMap(
         ([, flag = '', value = '']) => [flag, value],
       ),

@@ -13,8 +13,19 @@ export function commandLine<T extends FlagTable>(
   values: Partial<FlagValues<T>>,
   start = program(),
 ): string {
-  return [start, ...[...command.split(' '), ...wordsFor(table, values)].map(quoted)].join(' ');
+  const shown = Object.entries(values).map(([name, value]) => [
+    name,
+    table[name]?.secret
+      ? secretNames(name, [value].flat().length).map((each) => `<${each}>`)
+      : value,
+  ]);
+  const words = wordsFor(table, Object.fromEntries(shown));
+  return [start, ...[...command.split(' '), ...words].map(quoted)].join(' ');
 }
+
+/** What reports call the values of a secret flag: `probe`, or `probe-1` and `probe-2`. */
+export const secretNames = (flag: string, count: number): string[] =>
+  count === 1 ? [flag] : Array.from({ length: count }, (_, index) => `${flag}-${index + 1}`);
 
 /** The words after the name of the command. */
 export function wordsFor<T extends FlagTable>(table: T, values: Partial<FlagValues<T>>): string[] {

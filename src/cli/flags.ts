@@ -25,6 +25,8 @@ export type Flag = {
   readonly group?: string;
   /** Leaves the flag out of the line that reproduces a run, because it changes no outcome. */
   readonly reproduce?: false;
+  /** Its values may hold secrets, so that line has only their names. */
+  readonly secret?: true;
 } & (
   | { readonly kind: 'argument' }
   | { readonly kind: 'arguments' }

@@ -45,7 +45,7 @@ const alertFlags = {
 /** The flags of `drill run`; all but those with `reproduce: false` are part of the reproduce line. */
 export const runFlags = {
   drills: flag.arguments('DRILL', 'Name of a drill, scenario file, or glob'),
-  set: flag.list('KEY=VALUE', 'Set a parameter of the drill; see `drill list`'),
+  set: flag.list('KEY=VALUE', 'Set a parameter (see `drill list`); repeat it for a run per value'),
   short: flag.switch('Use the shortest settings that still show the effect'),
   control: flag.switch('Test the checks: apply a setting that must make the drill fail'),
   'power-cuts': flag.integer(
@@ -76,6 +76,13 @@ export const runFlags = {
     on: flag.text('FILE', 'Use the running cluster in this file; see `drill attach`'),
   }),
   ...guestFlags,
+  ...inGroup('Your application', {
+    app: flag.text('FILE', 'Start and probe the application in this file'),
+    probe: flag.list('URL|COMMAND', 'Ask this five times a second, and measure its outages', {
+      secret: true,
+    }),
+    'probe-gap': { kind: 'duration', help: 'Fail if an outage of `--probe` lasts longer' },
+  }),
   ...inGroup('Load', {
     seed: flag.integer({ min: 0, max: 2 ** 31 - 1 }, 'Repeat the random choices of a run'),
     operations: flag.integer(

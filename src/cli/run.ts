@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { ensureCompose } from '../application/compose-program.ts';
 import { sidecarEngineFor } from '../cluster/external/sidecar-engine.ts';
 import type { SurveyedMember } from '../cluster/external/survey.ts';
 import { DrillError } from '../lib/errors.ts';
@@ -44,6 +45,7 @@ export default command({
     'run partition': 'Cut off the leader of three members for 10 s',
     'run partition --set target=majority --members 5': 'Cut off three of five members',
     'run rolling-upgrade --short': 'Upgrade a cluster under load, in half a minute',
+    'run quorum-loss --app shop.yaml': 'Test your application while etcd has no quorum',
     "run 'disk-*' kill --members 3 --members 5 --etcd 3.6.16 --etcd 3.7.5":
       'Run several drills on two sizes and two versions, with one result',
   },
@@ -176,6 +178,15 @@ async function prepareNew(
   } = await prepareEngine(process.env, flags, announce, [versions]);
   if (images === undefined) throw new Error('the images of the run are missing');
   const apiServer = cell.kubernetes && (await ensureApiServer({ engine, announce }));
+  const compose = cell.application?.compose && (await ensureCompose(announce));
   const keepData = flags['keep-data'] || cell.scenario.definition.keepsData === true;
-  return { spec, ...images, engine, toolbox, keepData, ...(apiServer && { apiServer }) };
+  return {
+    spec,
+    ...images,
+    engine,
+    toolbox,
+    keepData,
+    ...(apiServer && { apiServer }),
+    ...(compose && { compose }),
+  };
 }

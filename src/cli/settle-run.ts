@@ -5,13 +5,15 @@ import type { DrillConfig } from '../run/config.ts';
 import { durationMs } from '../lib/duration.ts';
 import { DrillError, messageOf } from '../lib/errors.ts';
 import { loadSpec } from '../load/spec.ts';
-import { readParameters } from '../lib/parameters.ts';
+import { combinations, readParameters } from '../lib/parameters.ts';
 import { type Cell, cellId, settled, sizesOf } from '../run/cells.ts';
 import { checkAssertions } from '../run/check-definition.ts';
 import { everyBuiltIn, type LoadedScenario, loadScenarios } from '../run/load-scenarios.ts';
 import { placeOf } from '../run/scenario-place.ts';
+import { needsCompose } from '../run/watch-application.ts';
 import { applyFields, type ClusterFields, readRunFields } from './cluster-fields.ts';
 import { type RunFlags, runFlags } from './run-flags.ts';
+import { settleApplication } from './settle-application.ts';
 import { writableFolder } from './writable-folder.ts';
 
 /** A cell with the cluster that it needs. */
@@ -50,6 +52,7 @@ export async function settleRun(
   const cells = scenarios
     .flatMap((scenario) => cellsOf(scenario, flags, config, isCompared))
     .flatMap((cell) => versions.map((etcd) => settleCell(cell, etcd, flags)));
+  if (cells.length === 0) throw needsCompose(scenarios[0]?.name ?? '');
   return {
     cells: distinct(cells),
     seed:
@@ -185,11 +188,38 @@ async function chosen(flags: RunFlags, config: DrillConfig): Promise<LoadedScena
 }
 
 function cellsOf(
-  { name, source, scenario }: LoadedScenario,
+  loaded: LoadedScenario,
   flags: RunFlags,
   config: DrillConfig,
   isCompared: boolean,
 ): Cell[] {
+  const { name, source, scenario } = loaded;
+  const application = settleApplication(loaded, flags);
+  if (scenario.definition.breaksClients && application?.compose === undefined) {
+    if (flags.drills.includes(source)) throw needsCompose(name);
+    return [];
+  }
+  const { control } = scenario.definition;
+  const variants = parametersOf(loaded, flags, isCompared);
+  const cuts = flags['power-cuts'];
+  const usual = flags.matrix ? [] : [config.members ?? []].flat();
+  const asked = flags.members.length > 0 ? flags.members : usual;
+  const shared = {
+    drill: name,
+    source,
+    scenario,
+    ...(application && { application }),
+    ...(cuts !== undefined && whyWithoutCuts(scenario) === undefined && { powerCuts: cuts }),
+    ...(flags.kubernetes && { kubernetes: true as const }),
+    ...(flags.control && control ? { control } : {}),
+  };
+  return sizesOf(scenario, asked, flags.matrix).flatMap((members) =>
+    variants.map((parameters) => ({ ...shared, parameters, members })),
+  );
+}
+
+/** The parameters of each run: several if `--set` names one twice. */
+function parametersOf({ name, scenario }: LoadedScenario, flags: RunFlags, isCompared: boolean) {
   const table = scenario.definition.parameters ?? {};
   const { control, short, compared = short } = scenario.definition;
   if (flags.control && control === undefined)
@@ -201,20 +231,10 @@ function cellsOf(
     ...(isCompared ? compared : {}),
     ...(flags.control ? control?.set : {}),
   };
-  const parameters = readParameters(name, table, flags.set, presets);
-  const cuts = flags['power-cuts'];
-  const usual = flags.matrix ? [] : [config.members ?? []].flat();
-  const asked = flags.members.length > 0 ? flags.members : usual;
-  return sizesOf(scenario, asked, flags.matrix).map((members) => ({
-    drill: name,
-    source,
-    scenario,
-    parameters,
-    members,
-    ...(cuts !== undefined && whyWithoutCuts(scenario) === undefined && { powerCuts: cuts }),
-    ...(flags.kubernetes && { kubernetes: true as const }),
-    ...(flags.control && control ? { control } : {}),
-  }));
+  // Each side of a comparison has one value of a parameter.
+  return (isCompared ? [flags.set] : combinations(flags.set)).map((settings) =>
+    readParameters(name, table, settings, presets),
+  );
 }
 
 /** Makes a part of the drill from the parameters; an error names its place in the scenario file. */

@@ -121,9 +121,10 @@ export interface ToolRun {
  *
  * - `cgroups`: write the control files of the members' cgroups, below `/cg`; no capability;
  * - `processes`: see every process of the host, a member's files at `/proc/<pid>/root` and its
- *   memory; SYS_PTRACE, and the host's PID namespace.
+ *   memory; SYS_PTRACE, and the host's PID namespace;
+ * - `signals`: stop and continue processes of other containers, also their first; KILL, and the host's PID namespace.
  */
-export type ToolsAbility = 'cgroups' | 'processes';
+export type ToolsAbility = 'cgroups' | 'processes' | 'signals';
 
 export interface Tools {
   /** Name of the container, for commands by hand. */

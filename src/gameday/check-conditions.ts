@@ -1,6 +1,8 @@
+import type { EtcdTarget } from '../etcd/client.ts';
 import { durationMs } from '../lib/duration.ts';
-import { messageOf } from '../lib/errors.ts';
+import { DrillError, messageOf } from '../lib/errors.ts';
 import { duration } from '../lib/format.ts';
+import { startDayProbes } from './day-probes.ts';
 import { faultyMs } from './estimates.ts';
 import type { Heartbeat } from './heartbeat.ts';
 import {
@@ -24,6 +26,7 @@ import { settles, settlingOf } from './settle.ts';
 /** Whether the conditions and expected alerts are ready. A cluster that the day starts has no heartbeat and no series yet. */
 export function checkConditions(plan: Plan, heartbeat?: Heartbeat): Promise<Precondition[]> {
   const conditions = [...plan.hypothesis, ...plan.stopConditions]
+    .filter(({ probe }) => probe === undefined)
     .filter((condition) => heartbeat !== undefined || asksPrometheus(condition))
     .map(async (condition): Promise<Precondition> => {
       const reading = await readNow(condition, heartbeat);
@@ -37,6 +40,22 @@ export function checkConditions(plan: Plan, heartbeat?: Heartbeat): Promise<Prec
     stage.expectAlert ? checkAlert(stage.expectAlert, stage, heartbeat) : [],
   );
   return Promise.all([...conditions, ...alerts]);
+}
+
+/** Whether the probes that the conditions name succeed. */
+export async function checkProbes(
+  plan: Plan,
+  targets: readonly EtcdTarget[],
+): Promise<Precondition[]> {
+  const what = 'Now: every probe succeeds';
+  try {
+    const never = new AbortController().signal;
+    await using probes = await startDayProbes(plan, targets, () => performance.now(), never);
+    return probes ? [{ what }] : [];
+  } catch (error) {
+    if (!(error instanceof DrillError)) throw error;
+    return [{ what, at: ['application'], problem: error.message }];
+  }
 }
 
 async function readNow(condition: Condition, heartbeat: Heartbeat | undefined): Promise<Reading> {

@@ -20,7 +20,7 @@ import { neverStarted } from '../etcd/find-members.ts';
 import { faultNamed } from '../faults/registry.ts';
 import { formatDuration } from '../lib/duration.ts';
 import { messageOf } from '../lib/errors.ts';
-import { checkConditions, checkSettling } from './check-conditions.ts';
+import { checkConditions, checkProbes, checkSettling } from './check-conditions.ts';
 import { startHeartbeat } from './heartbeat.ts';
 import { requireNewest } from './choose-backup.ts';
 import { type Plan, type Stage, stageTitle } from './plan.ts';
@@ -47,7 +47,11 @@ export async function checkPlan(
     problem: heartbeat.refusal() ?? (await whyNotWrite(members, login)),
   };
   const conditions = await checkConditions(plan, heartbeat);
-  return [...health, room, ...stages, ...conditions, ...(await checkSettling(plan))];
+  const probes = await checkProbes(
+    plan,
+    members.map(({ target }) => target),
+  );
+  return [...health, room, ...stages, ...conditions, ...probes, ...(await checkSettling(plan))];
 }
 
 /** Whether each stage can run on these members. Exported for its test. */

@@ -23,6 +23,8 @@ export interface StageContext {
   readonly lagOf: (condition: PrometheusCondition) => Promise<Lag>;
   /** When the cluster last acknowledged a write. */
   readonly lastWriteMs: () => number;
+  /** As in `DayProbes`; absent without probes. */
+  readonly awaitedProbe?: (sinceMs: number) => string | undefined;
   /** Runs a stage that is not a pause. */
   readonly perform: (stage: Stage) => Promise<StageEnd>;
   /** Resolves when somebody ends a pause. */

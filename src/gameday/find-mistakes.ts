@@ -12,7 +12,8 @@ import { exerciseOf } from '../training/exercises.ts';
 import { comparison, satisfies } from './comparison.ts';
 import { asksPrometheus, type Condition, type Plan, type Stage } from './plan.ts';
 import { wasBlind } from './prometheus/was-blind.ts';
-import type { Fields, PlanFile } from './read-plan.ts';
+import type { Fields } from '../lib/read-yaml.ts';
+import type { PlanFile } from './read-plan.ts';
 import {
   type Mistake,
   problemWith,

@@ -33,7 +33,12 @@ const noComparison = 'expected a comparison such as ">= 1"';
 export const condition = z
   .strictObject({
     check: z.literal('writes').optional().describe('The cluster acknowledges writes of drill'),
-    maxGap: duration.optional().describe('check: the longest pause between two writes; default 2s'),
+    probe: text.optional().describe('A probe of `application` meets its expectations'),
+    maxGap: duration
+      .optional()
+      .describe(
+        'check: the longest pause between two writes; default 2s. probe: its longest outage; default: as in its file, or 2s if that expects nothing',
+      ),
     prometheus: z.url().optional().describe('The address of a Prometheus server'),
     query: text.optional().describe('A PromQL query; every value of its result must satisfy `is`'),
     is: z
@@ -43,9 +48,9 @@ export const condition = z
       .describe('query: a comparison such as `>= 1`'),
     alert: text.optional().describe('An alert that must not fire'),
   })
-  .superRefine(oneOf('check', 'query', 'alert'))
+  .superRefine(oneOf('check', 'probe', 'query', 'alert'))
   .superRefine((value, context) => {
-    if (value.check === undefined && value.prometheus === undefined)
+    if ((value.check ?? value.probe) === undefined && value.prometheus === undefined)
       context.addIssue({ code: 'custom', message: 'expected `prometheus`, the address to ask' });
     if (value.query !== undefined && value.is === undefined)
       context.addIssue({ code: 'custom', message: 'expected `is`, such as ">= 1"' });
@@ -54,7 +59,7 @@ export type Condition = z.infer<typeof condition>;
 export type PrometheusCondition = Condition & { readonly prometheus: string };
 
 export const asksPrometheus = (each: Condition): each is PrometheusCondition =>
-  each.check === undefined && each.prometheus !== undefined;
+  (each.check ?? each.probe) === undefined && each.prometheus !== undefined;
 
 export const defaultMaxGap = '2s';
 
@@ -148,6 +153,7 @@ export const planSchema = z.strictObject({
     })
     .optional()
     .describe('When `gameday serve` and the timer of `gameday schedule` run it'),
+  application: text.optional().describe('An application file, whose probes conditions can name'),
   hypothesis: z.array(condition).min(1).describe('What must hold before, during and after'),
   stopConditions: z
     .array(condition)
@@ -191,14 +197,11 @@ export function stageTitle({
   return `Pause: ${pause}`;
 }
 
-export function conditionTitle({
-  check,
-  maxGap = defaultMaxGap,
-  query,
-  is,
-  alert,
-}: Condition): string {
-  if (check !== undefined) return `writes pause for at most ${durationText(durationMs(maxGap))}`;
+export function conditionTitle({ check, probe, maxGap, query, is, alert }: Condition): string {
+  const most = `for at most ${durationText(durationMs(maxGap ?? defaultMaxGap))}`;
+  if (check !== undefined) return `writes pause ${most}`;
+  if (probe !== undefined)
+    return maxGap === undefined ? `${probe} meets its expectations` : `${probe} is down ${most}`;
   return alert === undefined ? `${query} ${is}` : `no alert ${alert}`;
 }
 

@@ -1,4 +1,4 @@
-import type { Fields } from './read-plan.ts';
+import type { Fields } from '../lib/read-yaml.ts';
 
 /** One thing that has to be right before the day; `problem` says what is wrong and what to do. */
 export interface Precondition {

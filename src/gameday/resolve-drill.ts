@@ -7,7 +7,7 @@ import { loadConfig } from '../run/config.ts';
 import { loadScenarios } from '../run/load-scenarios.ts';
 import type { ExternalFaults } from '../run/scenario.ts';
 import type { Condition, Plan, Stage } from './plan.ts';
-import type { Fields } from './read-plan.ts';
+import type { Fields } from '../lib/read-yaml.ts';
 
 /** What is wrong with a field, and what to do. */
 export interface Mistake {
@@ -170,6 +170,7 @@ export function uselessFields(stage: Stage): Mistake[] {
 /** The same for a condition. */
 export function uselessInCondition(condition: Condition): Mistake[] {
   if (condition.check !== undefined) return unused('check', condition, ['prometheus', 'is']);
+  if (condition.probe !== undefined) return unused('probe', condition, ['prometheus', 'is']);
   if (condition.query !== undefined) return unused('query', condition, ['maxGap']);
   return unused('alert', condition, ['maxGap', 'is']);
 }

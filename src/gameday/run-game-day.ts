@@ -8,6 +8,7 @@ import { DrillError, exitCode, messageOf } from '../lib/errors.ts';
 import { drillVersion } from '../lib/version.ts';
 import { sleep } from '../lib/wait.ts';
 import { sentenceCase } from '../lib/format.ts';
+import { startDayProbes } from './day-probes.ts';
 import type { Day } from './day.ts';
 import { type Heartbeat, startHeartbeat } from './heartbeat.ts';
 import { withLeftCluster } from './judge-day.ts';
@@ -126,6 +127,7 @@ export async function runGameDay(
     heartbeat = writes;
     const refusal = writes.refusal();
     if (refusal) note(`Pauses of writes are not measured: ${refusal}`);
+    await using probes = await startDayProbes(plan, targets, nowMs, stop.signal);
     tell('start', 'begins.');
     const place = {
       cluster: path,
@@ -151,11 +153,13 @@ export async function runGameDay(
         day.gaps = refusal ? [] : [...writes.gaps()];
         const openMs = nowMs() - writes.lastWriteMs();
         day.isGapOpen = day.gaps.length > 0 && openMs + 1 >= (day.longestGapMs ?? 0);
+        if (probes && condition.probe !== undefined) return probes.read(condition, span.fromMs);
         return readCondition(condition, span, writes);
       },
       wasBlind,
       lagOf,
       lastWriteMs: () => writes.lastWriteMs(),
+      awaitedProbe: (since) => probes?.awaited(since),
       perform: (stage) => performStage(stage, place, stop.signal),
       continued() {
         next = Promise.withResolvers();

@@ -105,14 +105,16 @@ async function recover(context: StageContext): Promise<Finding[]> {
   while (!stop.signal.aborted) {
     const isLate = clock.nowMs() > beganMs + recoversWithinMs;
     const unmet = await firstUnmet(context, plan.hypothesis);
-    if (unmet && isLate) {
+    const probe = context.awaitedProbe?.(beganMs);
+    const lacking = unmet?.title ?? (probe && `${probe} is back`);
+    if (lacking && isLate) {
       // The readings during this time decide whether the stage has failed.
-      const text = `The hypothesis was still not met after ${recoversWithinMs / 1000} s: ${unmet.title}.`;
+      const text = `The hypothesis was still not met after ${recoversWithinMs / 1000} s: ${lacking}.`;
       return [{ code: 'not-recovered', state: 'inconclusive', text }];
     }
     // A pause of writes that is still within its limit may never end.
     const isPaused = needsWrites && context.lastWriteMs() < beganMs;
-    if (!unmet && !isPaused) break;
+    if (!lacking && !isPaused) break;
     await clock.sleep(lookEveryMs, stop.signal);
   }
   return [];

@@ -36,6 +36,7 @@ export type Parameter =
       readonly help: string;
     }
   | { readonly kind: 'version'; readonly default: string; readonly help: string }
+  | { readonly kind: 'name'; readonly default: string; readonly help: string }
   | { readonly kind: 'flag'; readonly default: boolean; readonly help: string };
 
 type KindOf<P> = P extends Parameter ? Omit<P, 'default' | 'help'> : never;
@@ -50,7 +51,7 @@ export type ParameterValues<T extends ParameterTable> = {
     ? C
     : T[K] extends { kind: 'flag' }
       ? boolean
-      : T[K] extends { kind: 'version' | 'names' }
+      : T[K] extends { kind: 'version' | 'names' | 'name' }
         ? string
         : number;
 };
@@ -89,6 +90,19 @@ export const flag = (fallback: boolean, help: string) =>
 /** A parameter that takes a full etcd version, such as `3.6.16`. */
 export const version = (fallback: string, help: string) =>
   ({ kind: 'version', default: fallback, help }) as const;
+
+/** A parameter that takes the name of something that drill does not know beforehand, such as a service. */
+export const anyName = (fallback: string, help: string) =>
+  ({ kind: 'name', default: fallback, help }) as const;
+
+/** Every way to take one of the values that `--set` has for each parameter. */
+export function combinations(settings: readonly string[]): string[][] {
+  const byName = Map.groupBy(new Set(settings), (setting) => setting.split('=', 1)[0]);
+  return [...byName.values()].reduce<string[][]>(
+    (chosen, values) => chosen.flatMap((others) => values.map((value) => [...others, value])),
+    [[]],
+  );
+}
 
 /**
  * Parses `--set name=value` arguments; errors suggest the nearest valid name. `presets` override the
@@ -160,17 +174,8 @@ export function readValue(given: string, kind: ValueKind, text: string): string 
         `\`all\`, or some of ${kind.choices.join(', ')}; the nearest to \`${unknown}\` is \`${nearest(unknown, kind.choices)}\``,
       );
     }
-    case 'duration': {
-      const { min, max } = kind.rangeMs ?? { min: 0, max: Infinity };
-      let ms: number;
-      try {
-        ms = durationMs(text);
-      } catch {
-        throw wrong('a number with `ms`, `s`, `m` or `h`, for example 10s');
-      }
-      if (ms >= min && ms <= max) return ms;
-      throw wrong(`${formatDuration(min)} to ${formatDuration(max)}`);
-    }
+    case 'duration':
+      return readDuration(text, kind.rangeMs, wrong);
     case 'integer': {
       const value = Number(text);
       if (/^-?\d+$/.test(text) && value >= kind.min && value <= kind.max) return value;
@@ -180,10 +185,29 @@ export function readValue(given: string, kind: ValueKind, text: string): string 
       if (/^v?\d{1,9}\.\d{1,9}\.\d{1,9}$/.test(text) && !/(?<!\d)0\d/.test(text))
         return text.replace('v', '');
       throw wrong('a full etcd version, for example 3.6.16');
+    case 'name':
+      if (/^\w[\w.:-]*$/.test(text)) return text;
+      throw wrong('a name of letters, digits, `.`, `:`, `-` and `_`');
     case 'flag':
       if (text === 'true' || text === 'false') return text === 'true';
       throw wrong('true or false');
   }
+}
+
+function readDuration(
+  text: string,
+  rangeMs: Range | undefined,
+  wrong: (expected: string) => DrillError,
+): number {
+  const { min, max } = rangeMs ?? { min: 0, max: Infinity };
+  let ms: number;
+  try {
+    ms = durationMs(text);
+  } catch {
+    throw wrong('a number with `ms`, `s`, `m` or `h`, for example 10s');
+  }
+  if (ms >= min && ms <= max) return ms;
+  throw wrong(`${formatDuration(min)} to ${formatDuration(max)}`);
 }
 
 /** Whether `word` may be a misspelt `candidate`. */

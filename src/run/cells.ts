@@ -1,4 +1,6 @@
+import { basename, extname } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
+import type { Application } from '../application/application.ts';
 import { defaultEtcdVersion } from '../docker/images/etcd-versions.ts';
 import { durationText } from '../lib/duration.ts';
 import { type ParameterTable, readParameters, readValue } from '../lib/parameters.ts';
@@ -17,6 +19,8 @@ export interface Cell {
   readonly powerCuts?: number;
   /** With an API server for each member (`--kubernetes`). */
   readonly kubernetes?: true;
+  /** What runs on etcd, and is probed (`--app`, `--probe`). */
+  readonly application?: Application;
   /** On a cluster that drill did not start (`--on`). */
   readonly isExternal?: true;
   /** Set in a control run, which must fail. */
@@ -49,6 +53,7 @@ export function cellId(
   { tls = false, auth = false, cluster = [] }: CellFlags = {},
 ): string {
   const { drill, members, control, powerCuts, kubernetes } = cell;
+  const file = cell.application?.file;
   const versions = etcd.map((version) => version ?? defaultEtcdVersion).join(',') || 'own';
   const size = [`members=${members}`, `etcd=${versions}`, ...cluster];
   const more = [
@@ -57,6 +62,7 @@ export function cellId(
     ...(auth ? ['auth'] : []),
     ...(powerCuts === undefined ? [] : [`power-cuts=${powerCuts}`]),
     ...(kubernetes ? ['kubernetes'] : []),
+    ...(file === undefined ? [] : [`app=${basename(file, extname(file)).replaceAll(/\s/g, '-')}`]),
   ];
   return [drill, ...more, ...changedSettings(cell), ...size].join(' ');
 }

@@ -42,6 +42,8 @@ const fields = {
   keepsData: z.literal(true).optional(),
   withoutPowerCuts: z.string().optional(),
   withoutKubernetes: z.string().optional(),
+  application: later,
+  breaksClients: z.literal(true).optional(),
   cluster: later,
   images: later,
   load: later,

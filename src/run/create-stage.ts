@@ -11,13 +11,14 @@ import type { Clients } from './clients.ts';
 import { asJson } from '../record/journal/events.ts';
 import { seededRandom } from '../lib/random.ts';
 import type { WatchRequest } from '../record/history/operation.ts';
-import { ownKeysClient, ownKeysWatch, ownWatches } from './own-keys.ts';
+import { hasOtherClients, ownKeysClient, ownKeysWatch, ownWatches } from './own-keys.ts';
 import { checkingRequests, requireWatch } from './require-request.ts';
 import { unrecorded, withholdWrites } from './record-direct-writes.ts';
 import { recordAdmin } from './record-admin.ts';
 import type { Stage, StageWatch } from './stage.ts';
 import { stepsOf } from './step.ts';
 import type { TimelineContext } from './timeline-context.ts';
+import { needsCompose } from './watch-application.ts';
 import type { Operation, Request } from '../record/history/operation.ts';
 import { sleep } from '../lib/wait.ts';
 
@@ -34,6 +35,7 @@ export function createStage(
     cluster,
     electionMs,
     kubernetes,
+    application,
     images,
     recorder,
     undo,
@@ -43,7 +45,7 @@ export function createStage(
   clients: Clients,
 ): Stage & { readonly parameters: ParameterValues<ParameterTable> } {
   const { nowMs, write, history: sink } = recorder;
-  const hasOthers = cluster.isShared || kubernetes !== undefined;
+  const hasOthers = hasOtherClients({ cluster, kubernetes, application });
   const client = (member: Member) =>
     checkingRequests(
       (hasOthers ? ownKeysClient : recordedClient)(unrecorded(member), { nowMs, sink }),
@@ -62,6 +64,13 @@ export function createStage(
       counts: () => clients.progress(),
       newest: () => clients.newest(),
       whileIdle: (body) => clients.whileIdle(body),
+    },
+    application: {
+      clients: application?.clients ?? [],
+      client(name) {
+        if (application) return application.client(name);
+        throw needsCompose(cell.drill);
+      },
     },
     ...stepsOf(recorder, onStep),
     image: (version) => imageOf(version, images),
@@ -104,7 +113,8 @@ export function createStage(
       if (plan.restoredRevision !== undefined) return await begin();
       // The first revision of the new cluster shows what it has kept, unless somebody writes before it is read.
       using _ = withholdWrites(cluster.members);
-      return await (kubernetes ? kubernetes.whilePaused(begin) : begin());
+      const alone = () => (application ? application.whileShutOut(begin) : begin());
+      return await (kubernetes ? kubernetes.whilePaused(alone) : alone());
     },
     // Scenarios are not type-checked: accept a positive count, but not a promise with a missing `await`.
     trigger: (proved: unknown, evidence: unknown) =>

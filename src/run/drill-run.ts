@@ -1,3 +1,4 @@
+import type { ComposeProgram } from '../application/compose-program.ts';
 import type { Attachment } from '../cluster/external/attachment.ts';
 import type { ClusterSpec } from '../cluster/spec.ts';
 import type { Engine, EtcdImage } from '../docker/engine.ts';
@@ -14,6 +15,8 @@ export interface OnNewCluster {
   readonly toolbox: string;
   /** The image of the API servers, with `--kubernetes`. */
   readonly apiServer?: string;
+  /** Only if the application has a Compose file. */
+  readonly compose?: ComposeProgram;
   /** Save the data of all members if the run fails. */
   readonly keepData?: boolean;
   readonly shared?: undefined;

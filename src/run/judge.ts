@@ -10,6 +10,7 @@ import { messageOf } from '../lib/errors.ts';
 import type { History } from '../record/history/history.ts';
 import { eventsOf, type RecordedRun } from '../record/journal/recorded-run.ts';
 import { type Verdict, verdict as verdictSchema } from '../record/verdict.ts';
+import { applicationChecks } from './application-checks.ts';
 import { type Cell, settled } from './cells.ts';
 
 /** `general` checks judge every run with load; the others belong to the drill. */
@@ -23,6 +24,7 @@ export function checksOf(cell: Cell): readonly Check[] {
   const declared = settled(cell.scenario.definition.assertions, cell);
   const cuts = cell.powerCuts === undefined ? [] : [survivesPowerCuts({ expected: true })];
   const own = [
+    ...(cell.application ? applicationChecks(cell.application) : []),
     ...declared.filter(({ name }) => cuts.every((cut) => cut.name !== name)),
     ...cuts,
     ...(cell.kubernetes ? kubernetesAssertions.map((make) => make()) : []),
@@ -92,7 +94,9 @@ function lacksStart(run: RecordedRun): boolean {
   const { began, epochStarts = [] } = run.history;
   const [started] = eventsOf(run, 'run.started');
   const isShared =
-    started?.versions.etcdSource === 'running cluster' || started?.spec['kubernetes'] === true;
+    started?.versions.etcdSource === 'running cluster' ||
+    started?.spec['kubernetes'] === true ||
+    started?.application !== undefined;
   const epochs = eventsOf(run, 'observation').filter(({ name }) => name === 'epoch');
   return epochs.length > epochStarts.length || (isShared && began === undefined);
 }

@@ -13,6 +13,13 @@ import { isWrite, type Request, type WatchRequest } from '../record/history/oper
 import { isWhole, ownKeys, ownPrefix } from '../record/history/whole-range.ts';
 import { ScenarioError } from './scenario-error.ts';
 
+/** Whether the cluster has clients whose writes the history cannot contain. */
+export const hasOtherClients = (run: {
+  readonly cluster: { readonly isShared: boolean };
+  readonly kubernetes?: object | undefined;
+  readonly application?: object | undefined;
+}): boolean => run.cluster.isShared || (run.kubernetes ?? run.application) !== undefined;
+
 /** Where others write, too, the history has only the keys of drill: reads of other keys are left out, writes refused. */
 export function ownKeysClient(client: EtcdClient, options: RecordedClientOptions): RecordedClient {
   const clientFor = (request: Request): RecordedClient => {
@@ -75,7 +82,7 @@ export function requireOwnPrefix({ prefix }: Pick<LoadSpec, 'prefix'>): void {
   if (!isOwn({ key: `${prefix}k` })) throw new ScenarioError(`load.prefix is "${prefix}". ${rule}`);
 }
 
-const rule = `With \`--on\` or \`--kubernetes\`, use keys that begin with \`${ownPrefix}\` and a letter.`;
+const rule = `With \`--on\`, \`--kubernetes\` or an application, use keys that begin with \`${ownPrefix}\` and a letter.`;
 
 const rangesOf = (request: Request): KeyRange[] =>
   needsOf(request).flatMap((need) => ('range' in need ? need.range : []));

@@ -19,6 +19,7 @@ import type { Outcome, TimelineEnd } from './outcome.ts';
 import { type Recorder, openRecorder } from './recorder.ts';
 import { withAlerts } from './with-alerts.ts';
 import { watchRejections } from './watch-rejections.ts';
+import { startApplication } from './start-application.ts';
 import { startEvent } from './start-event.ts';
 import { performStep, withRole } from './step.ts';
 import { performTimeline } from './timeline.ts';
@@ -165,6 +166,7 @@ async function perform(
   const kubernetes =
     started?.apiServer &&
     (await startApiServers(started.apiServer, cluster, { ...served, engine: started.engine }));
+  const application = await startApplication(plan, cluster, { ...served, log });
   checker.start();
   const { operations, laterImages, folder, alerts } = plan;
   const course = { folder, recorder, undo, signal, operations, onStep };
@@ -175,6 +177,7 @@ async function perform(
     cluster,
     electionMs: spec.electionMs,
     ...(kubernetes && { kubernetes }),
+    ...(application && { application }),
     images: [...images, ...laterImages],
     ...course,
   });

@@ -1,3 +1,4 @@
+import type { ApplicationDefinition } from '../application/application-file.ts';
 import type { Assertion } from '../assertions/assertion.ts';
 import type { NamedFault } from '../cluster/external/limits.ts';
 import type { ClusterSpecInput } from '../cluster/spec.ts';
@@ -63,6 +64,10 @@ export interface Definition<P extends ParameterTable> {
   readonly withoutPowerCuts?: string;
   /** Why `--kubernetes` is refused: `API servers cannot log in with a password`. */
   readonly withoutKubernetes?: string;
+  /** What runs on etcd: the path of an application file, relative to the scenario, or its content. `--app` replaces it. */
+  readonly application?: string | ApplicationDefinition;
+  /** It injects faults into clients, so it needs an application with a Compose file. Patterns leave it out without one. */
+  readonly breaksClients?: true;
   /** The cluster, without its size. `--etcd` overrides the versions in `etcd` (one per member). */
   readonly cluster?: FromParameters<Omit<ClusterSpecInput, 'members'>, P>;
   /**

@@ -1,4 +1,5 @@
 import type { JsonObject } from '../assertions/assertion.ts';
+import type { Client } from '../cluster/client.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { Member } from '../cluster/member.ts';
 import type { Duration } from '../lib/duration.ts';
@@ -38,6 +39,16 @@ export interface Stage {
     newest(): Newest | undefined;
     /** Runs `body` while the clients send nothing new. */
     whileIdle<T>(body: () => Promise<T>): Promise<T>;
+  };
+  /** The containers that drill has started from the Compose file of the application. */
+  readonly application: {
+    /** All of them, sorted by name. */
+    readonly clients: readonly Client[];
+    /**
+     * The container of this name or service, or the one in which the probe of this name succeeds. Default: the holder of
+     * a probe with `atMostOne`, or else the first container that is probed.
+     */
+    client(name?: string): Client;
   };
   /** Names what happens now; the name stands in every output, with its time. */
   step<T>(name: StepName, body: () => Promise<T>): Promise<T>;

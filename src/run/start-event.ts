@@ -1,3 +1,4 @@
+import type { Application } from '../application/application.ts';
 import { isBuiltIn } from '../assertions/registry.ts';
 import { timeoutsOf } from '../cluster/external/member-timeouts.ts';
 import { sizeWarning } from '../cluster/spec.ts';
@@ -67,6 +68,7 @@ export function startEvent(plan: DrillRun, t: number): JournalEvent {
       ...(general && { general }),
       ...(!isBuiltIn(assertion) && { custom: true as const }),
     })),
+    ...(cell.application && { application: headerOf(cell.application) }),
     ...(cell.control && {
       control: cell.control.because,
       mustFail: {
@@ -77,6 +79,11 @@ export function startEvent(plan: DrillRun, t: number): JournalEvent {
     notices,
   };
 }
+
+const headerOf = ({ file, probes }: Application) => ({
+  ...(file !== undefined && { file }),
+  probes: probes.map(({ name, everyMs, atMostOne }) => ({ name, everyMs, atMostOne })),
+});
 
 /** Undefined for an external cluster without containers. */
 export const engineOf = (cluster: OnNewCluster | OnExternalCluster): Engine | undefined =>

@@ -4,6 +4,7 @@ import { type Cell } from './cells.ts';
 import type { Kubernetes } from './kubernetes.ts';
 import type { Scenario } from './scenario.ts';
 import type { Recorder } from './recorder.ts';
+import type { WatchedApplication } from './watch-application.ts';
 import type { UndoStack } from '../lib/undo-stack.ts';
 
 export interface TimelineContext {
@@ -15,6 +16,8 @@ export interface TimelineContext {
   readonly electionMs: number;
   /** Only with `--kubernetes`. */
   readonly kubernetes?: Kubernetes;
+  /** Only with an application or probes. */
+  readonly application?: WatchedApplication;
   /** All versions that the run uses. */
   readonly images: readonly EtcdImage[];
   readonly recorder: Recorder;

@@ -15,7 +15,7 @@ import { awaitSteadyState } from './steady-state.ts';
 import { startPowerCuts, type PowerCuts } from './power-cuts.ts';
 import type { LoadCounts } from '../load/load.ts';
 import { missingAwait, textOf, thrownAt } from './scenario-place.ts';
-import { requireOwnPrefix } from './own-keys.ts';
+import { hasOtherClients, requireOwnPrefix } from './own-keys.ts';
 import { recordDirectWrites } from './record-direct-writes.ts';
 import { recordFailure, requireEnded, withRole } from './step.ts';
 import type { TimelineContext } from './timeline-context.ts';
@@ -28,9 +28,9 @@ import type { TimelineContext } from './timeline-context.ts';
 export async function performTimeline(context: TimelineContext): Promise<TimelineEnd> {
   const { cell, seed, recorder, undo, signal } = context;
   const { cluster, forgotten } = trackFaults(context.cluster, cell.source);
-  const { kubernetes } = context;
+  const { kubernetes, application } = context;
   const spec = loadOf(context);
-  const hasOthers = cluster.isShared || kubernetes !== undefined;
+  const hasOthers = hasOtherClients(context);
   if (hasOthers) requireOwnPrefix(spec);
   const clients = await startClients(cluster, spec, seed, recorder, undo, hasOthers);
   const stage = createStage({ ...context, cluster }, clients);
@@ -44,6 +44,10 @@ export async function performTimeline(context: TimelineContext): Promise<Timelin
   // A writer that the scenario has not stopped goes on during the final read.
   using recording = new DisposableStack();
   try {
+    if (application)
+      await stage.step(withRole('added', 'Wait until every probe succeeds'), () =>
+        application.ready(),
+      );
     await stage.step(withRole('steady', 'Wait for a steady state'), () =>
       allSettled([
         awaitSteadyState(cluster, {
@@ -82,6 +86,10 @@ export async function performTimeline(context: TimelineContext): Promise<Timelin
   }
   try {
     await cuts?.stop();
+    if (application?.isReady())
+      await stage.step(withRole('added', 'Wait until the application is back'), () =>
+        application.finish(),
+      );
     await stage.step(withRole('added', 'Check the final state'), async () => {
       await kubernetes?.recordFinalState();
       await clients.recordFinalState(cluster);
@@ -104,11 +112,12 @@ export async function performTimeline(context: TimelineContext): Promise<Timelin
   return end;
 }
 
-function loadOf({ cell, cluster, kubernetes }: TimelineContext) {
+function loadOf(context: TimelineContext) {
+  const { cell, cluster } = context;
   const usual = loadSpec(settled(cell.scenario.definition.load ?? {}, cell));
   if (cluster.isShared) return guestLoad(usual);
-  // API servers compact etcd themselves.
-  return kubernetes ? { ...usual, compaction: false as const } : usual;
+  // API servers compact etcd themselves, and the history that an application watches is its own.
+  return hasOtherClients(context) ? { ...usual, compaction: false as const } : usual;
 }
 
 /**

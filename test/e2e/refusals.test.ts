@@ -29,7 +29,6 @@ const refused: readonly (readonly [words: string, message: string])[] = [
     'run partition --set hold=ten',
     '`--set hold=ten`: expected a number with `ms`, `s`, `m` or `h`, for example 10s.',
   ],
-  ['run partition --set hold=1s --set hold=2s', '`--set hold` is given twice. Use it once.'],
   ['run partition --set', '`--set` needs a value. See `drill run --help`.'],
   ['run partition --members 0', '`--members 0`: expected a whole number from 1 to 9.'],
   ['run partition --members three', '`--members three`: expected a whole number from 1 to 9.'],

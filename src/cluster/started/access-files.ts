@@ -10,16 +10,17 @@ import { accessFolder } from '../tls-flags.ts';
 /** Certificates, keys and the password by file name. */
 export type AccessFiles = Readonly<Record<string, Buffer>>;
 
-/** Writes certificates and passwords to a member, readable only by root. No command or log contains them. */
+/** Writes certificates and passwords to a member, by default readable only by root. No command or log contains them. */
 export async function putAccess(
   container: Docker.Container,
   files: AccessFiles,
   folder = '.',
+  mode = 0o600,
 ): Promise<void> {
   if (Object.keys(files).length === 0) return;
   const tar = pack();
   for (const [name, content] of Object.entries(files))
-    tar.entry({ name: `${folder}/${name}`, mode: 0o600 }, content);
+    tar.entry({ name: `${folder}/${name}`, mode }, content);
   tar.finalize();
   await container.putArchive(Readable.from(tar), { path: accessFolder });
 }

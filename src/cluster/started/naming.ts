@@ -17,6 +17,8 @@ export type ResourceKind =
   | 'tools'
   | 'shell'
   | 'apiserver'
+  | 'application'
+  | 'certificates'
   | 'network'
   | 'data'
   | 'disk';

@@ -13,6 +13,7 @@ import { openSession } from '../session.ts';
 
 const access: Record<ToolsAbility, HostConfig> = {
   cgroups: { CgroupnsMode: 'host', Binds: ['/sys/fs/cgroup:/cg'] },
+  signals: { PidMode: 'host', CapAdd: ['KILL'] },
   processes: {
     PidMode: 'host',
     CapAdd: ['SYS_PTRACE'],
@@ -63,7 +64,12 @@ async function startTools(
     onLost,
   }: ToolsContext,
 ): Promise<Tools> {
-  needHostRights(engine, 'Faults that limit resources or change clocks');
+  needHostRights(
+    engine,
+    ability === 'signals'
+      ? 'Faults that freeze a client'
+      : 'Faults that limit resources or change clocks',
+  );
   const shared = nameOf(identity, ability);
   const name = temporary ? `${shared}-${owner ?? runner}` : shared;
   let made: Docker.Container | undefined;

@@ -16,7 +16,7 @@ interface Delay {
 }
 
 /** A longer delay would block the member's shell while its links are measured. */
-const rangeMs = { min: 1, max: 2000 };
+export const delayRangeMs = { min: 1, max: 2000 };
 
 export const delay = defineFault({
   name: 'delay',
@@ -26,7 +26,7 @@ export const delay = defineFault({
   external: ['address', 'network', 'perl', 'tc'],
   on: 'links',
   parameters: {
-    delay: duration('50ms', 'delay of each packet, one way', rangeMs),
+    delay: duration('50ms', 'delay of each packet, one way', delayRangeMs),
     jitter: duration('0ms', 'random variation of the delay'),
     distribution: choice(
       ['uniform', 'normal', 'pareto', 'paretonormal'],

@@ -1,0 +1,34 @@
+import type { Client } from '../cluster/client.ts';
+import type { Engine } from '../docker/engine.ts';
+import { DrillError, exitCode } from '../lib/errors.ts';
+import { eventually } from '../lib/wait.ts';
+
+interface Limits {
+  readonly withinMs: number;
+  readonly signal: AbortSignal;
+  /** Where the output of the services will be. */
+  readonly log: string;
+}
+
+/** Waits until every container runs and passes its `healthcheck`, or has done its job and exited with 0. */
+export async function awaitServices(
+  engine: Engine,
+  clients: readonly Client[],
+  { withinMs, signal, log }: Limits,
+): Promise<void> {
+  const wait = { withinMs, everyMs: 250, code: exitCode.couldNotRun, signal };
+  await eventually({ ...wait, subject: 'the application (`readyWithin`)' }, async () => {
+    const states = await Promise.all(
+      clients.map(async ({ name, containerId }) => {
+        const { State } = await engine.docker.getContainer(containerId).inspect();
+        const { Status, ExitCode, Health } = State;
+        if (Status === 'exited' && ExitCode !== 0)
+          throw new DrillError(`The service ${name} exited with ${ExitCode}. See ${log}.`);
+        return { name, state: Status === 'running' ? (Health?.Status ?? 'healthy') : Status };
+      }),
+    );
+    const late = states.find(({ state }) => state !== 'healthy' && state !== 'exited');
+    if (late) throw new Error(`${late.name} is ${late.state}. See ${log}.`);
+    return true;
+  });
+}
