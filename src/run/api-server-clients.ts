@@ -1,5 +1,6 @@
 import { createWriteStream } from 'node:fs';
 import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import type Docker from 'dockerode';
 import type { Member } from '../cluster/member.ts';
@@ -73,7 +74,10 @@ export async function stopClients({ api, writer, informer }: UsedMember): Promis
 
 const [ok, created, exists] = [200, 201, 409];
 
-/** Creates the resource if necessary, and waits until the API server lists its objects. */
+/** An API server that starts gives up after 20 s without its etcd, and a kubelet would start it again. */
+const mostExits = 5;
+
+/** Creates the resource if necessary, and waits until the API server has started and lists its objects. */
 export async function awaitObjects(
   { api, server, container }: ServedMember,
   signal: AbortSignal,
@@ -81,8 +85,15 @@ export async function awaitObjects(
   const subject = `the API server of ${server.member} to serve objects`;
   const wait = { subject, withinMs: startsWithinMs, everyMs: 200, code: exitCode.couldNotRun };
   const { path, body } = resource;
+  let exits = 0;
   await eventually({ ...wait, signal }, async () => {
-    await requireRunning(server, container);
+    const { State } = await container.inspect();
+    if (!State.Running) {
+      exits += 1;
+      if (exits === mostExits) throw await exitError(server, container, State.ExitCode);
+      await container.start();
+    }
+    await requireReady(api);
     await ask(api, { method: 'POST', path, body }, [created, exists]);
     await ask(api, { path: objectsPath }, [ok]);
     return true;
@@ -99,11 +110,16 @@ async function ask(
   if (!expected.includes(status)) throw new Error(`HTTP ${status}, ${refusal(body)}`);
 }
 
-async function requireRunning({ member }: ApiServer, container: Docker.Container): Promise<void> {
-  const { State } = await container.inspect();
-  if (State.Running) return;
-  const log = await container.logs({ stdout: true, stderr: true, tail: 5 });
-  throw new DrillError(
-    `The API server of ${member} exited with code ${State.ExitCode}: ${log.toString().trim()}`,
+/** It serves objects earlier, but would still exit if a fault took its etcd away. */
+async function requireReady(api: Api): Promise<void> {
+  const response = await api.open({ path: '/readyz', signal: AbortSignal.timeout(answersWithinMs) });
+  const failed = (await text(response)).split('\n').filter((line) => line.startsWith('[-]'));
+  if (response.statusCode !== ok) throw new Error(`not ready: ${failed.join(', ')}`);
+}
+
+async function exitError({ member }: ApiServer, container: Docker.Container, code: number) {
+  const log = await container.logs({ stdout: true, stderr: true, tail: 1 });
+  return new DrillError(
+    `The API server of ${member} exited with code ${code}: ${log.toString().trim()}`,
   );
 }
