@@ -112,7 +112,10 @@ async function ask(
 
 /** It serves objects earlier, but would still exit if a fault took its etcd away. */
 async function requireReady(api: Api): Promise<void> {
-  const response = await api.open({ path: '/readyz', signal: AbortSignal.timeout(answersWithinMs) });
+  const response = await api.open({
+    path: '/readyz',
+    signal: AbortSignal.timeout(answersWithinMs),
+  });
   const failed = (await text(response)).split('\n').filter((line) => line.startsWith('[-]'));
   if (response.statusCode !== ok) throw new Error(`not ready: ${failed.join(', ')}`);
 }

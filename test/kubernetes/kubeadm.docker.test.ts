@@ -1,15 +1,23 @@
+import { rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { drill, endingWithReasons, startRun } from '../fixtures/drill.ts';
 import { type KubeadmCluster, startKubeadmCluster } from '../fixtures/kubeadm/cluster.ts';
+import { runOn } from '../fixtures/kubeadm/nodes.ts';
+import { pauseImage } from '../fixtures/kubeadm/parts.ts';
+import { writeObjects } from '../fixtures/kubeadm/write-objects.ts';
 import { temporaryFolder } from '../fixtures/snapshots.ts';
+import { until } from '../fixtures/until.ts';
 
 const folder = temporaryFolder();
 const on = ['--on', 'prod.yaml'];
+const restore = ['restore', 'backups', ...on];
 let cluster: KubeadmCluster;
 
 beforeAll(async () => {
   cluster = await startKubeadmCluster('kubeadm');
-  await perform('attach', '--hosts', cluster.names.join(), '--save', 'prod.yaml');
+  expect(await attach()).toMatchObject({ exitCode: 0 });
 }, 1_800_000);
 
 afterAll(async () => {
@@ -17,6 +25,8 @@ afterAll(async () => {
   folder[Symbol.dispose]();
 }, 120_000);
 
+const attach = () =>
+  drill(['attach', '--hosts', cluster.names.join(), '--save', 'prod.yaml'], options());
 const options = () => ({ env: cluster.env, cwd: folder.path });
 
 async function perform(...words: string[]): Promise<string> {
@@ -38,4 +48,132 @@ test.each(['kill', 'partition'])('%s passes, with the elections in the logs', as
     elects: 'held',
   });
   for (const host of cluster.names) expect(run.read(`logs/${host}.log`)).toMatch(/^\{"level":/m);
+});
+
+/** The objects of a kind in the default namespace, as each API server lists them. */
+async function listed(kind: string): Promise<string[][]> {
+  const lists = cluster.names.map(async (host) => {
+    const server = await cluster.serverOf(host);
+    const names = 'jsonpath={.items[*].metadata.name}';
+    return (await cluster.kubectl('get', kind, '--server', server, '-o', names)).split(' ');
+  });
+  return Promise.all(lists);
+}
+
+const everywhere = (...names: string[]) => cluster.names.map(() => names);
+
+/** Leaves the Secret `saved` only in a backup, and `later` only in the cluster. */
+async function backUpAndChange(): Promise<void> {
+  rmSync(join(folder.path, 'backups'), { recursive: true, force: true });
+  await cluster.kubectl('delete', 'secrets', '--all');
+  await cluster.kubectl('create', 'secret', 'generic', 'saved', '--from-literal=password=first');
+  await perform('backup', ...on, '--to', 'backups');
+  await cluster.kubectl('delete', 'secret', 'saved');
+  await cluster.kubectl('create', 'secret', 'generic', 'later');
+}
+
+/** It takes API servers, the controller manager, the scheduler and kubelets. */
+async function scale(replicas: number): Promise<void> {
+  await cluster.kubectl('scale', 'deployment/web', `--replicas=${replicas}`);
+  const ready = `--for=jsonpath={.status.readyReplicas}=${replicas}`;
+  await cluster.kubectl('wait', 'deployment/web', ready, '--timeout=180s');
+}
+
+const damages = {
+  empty: 'rm -r /var/lib/etcd/*',
+  damaged: 'dd if=/dev/urandom of=/var/lib/etcd/member/snap/db bs=4k count=16 conv=notrunc',
+};
+
+/** Ends when etcd has started on what is left. */
+async function damage(host: string, how: keyof typeof damages): Promise<void> {
+  const logs = () => runOn(host, 'ls /var/log/pods/kube-system_etcd-*/etcd');
+  const before = await logs();
+  await runOn(host, `pid=$(pgrep -x etcd); kill -STOP $pid; ${damages[how]}; kill -KILL $pid`);
+  await until(`a start on ${host}`, 180_000, async () => (await logs()) !== before || undefined);
+}
+
+const manifestsOf = (host: string) => runOn(host, 'cd /etc/kubernetes/manifests; cksum $(ls -A)');
+
+test('two of three members lose their disks: attach finds them, and one command restores', async () => {
+  const [first = '', second = ''] = cluster.names;
+  await cluster.kubectl('delete', 'deployment', 'web', '--ignore-not-found');
+  await cluster.kubectl('create', 'deployment', 'web', `--image=${pauseImage}`);
+  await backUpAndChange();
+  const manifests = await Promise.all(cluster.names.map(manifestsOf));
+  // By its manifest, the first one founds an empty cluster. The second one cannot join that.
+  await Promise.all([first, second].map((host) => damage(host, 'empty')));
+  rmSync(join(folder.path, 'prod.yaml'));
+  const { stdout, stderr } = await attach();
+  expect(stdout, stderr).toContain('prod.yaml');
+  const diagnosis = await drill(['diagnose', '--quick', ...on], options());
+  expect(diagnosis.exitCode).toBe(1);
+  expect(diagnosis.stdout.replaceAll(/\s+/g, ' ')).toContain('Exit code 1: discovery failed');
+
+  await perform(...restore, '--yes');
+  expect(await listed('secrets')).toEqual(everywhere('saved'));
+  const password = await cluster.kubectl('get', 'secret/saved', '-o=jsonpath={.data.password}');
+  expect(atob(password)).toBe('first');
+  await scale(3);
+  expect(await Promise.all(cluster.names.map(manifestsOf))).toEqual(manifests);
+});
+
+test('a restore over the running cluster, and its undo', async () => {
+  await backUpAndChange();
+  await perform(...restore, '--yes');
+  expect(await listed('secrets')).toEqual(everywhere('saved'));
+  await perform(...restore, '--undo', '--yes');
+  expect(await listed('secrets')).toEqual(everywhere('later'));
+});
+
+test('the printed script restores as it is', async () => {
+  await backUpAndChange();
+  writeFileSync(join(folder.path, 'restore.sh'), await perform(...restore, '--script'));
+  await execa('sh', ['restore.sh'], options());
+  expect(await listed('secrets')).toEqual(everywhere('saved'));
+});
+
+test.each([
+  ['empty', 0],
+  ['damaged', 1],
+] as const)('replace repairs a member whose data is %s, and loses no write', async (how, index) => {
+  const host = cluster.names[index] ?? '';
+  const manifests = await manifestsOf(host);
+  await using writer = await writeObjects(cluster, cluster.names[2] ?? '');
+  await damage(host, how);
+  await perform('replace', host, ...on, '--yes');
+  const written = await writer.stop();
+  expect(written.length).toBeGreaterThan(20);
+  const lists = await listed('configmaps');
+  expect(lists).toEqual(everywhere(...(lists[2] ?? [])));
+  expect(lists[index]).toEqual(expect.arrayContaining([...written]));
+  expect(await manifestsOf(host)).toBe(manifests);
+});
+
+test('pods of the fixture have volumes and names', async () => {
+  const text = `apiVersion: v1
+kind: Service
+metadata: { name: store }
+spec: { clusterIP: None, selector: { app: store } }
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata: { name: store }
+spec:
+  serviceName: store
+  selector: { matchLabels: { app: store } }
+  template:
+    metadata: { labels: { app: store } }
+    spec:
+      containers: [{ name: store, image: ${pauseImage}, volumeMounts: [{ name: data, mountPath: /data }] }]
+  volumeClaimTemplates:
+    - metadata: { name: data }
+      spec: { accessModes: [ReadWriteOnce], resources: { requests: { storage: 1Gi } } }`;
+  await execa('kubectl', ['apply', '-f', '-'], { ...options(), input: text });
+  const lookUp = ['/busybox', 'nslookup', '-type=a', 'store-0.store.default.svc.cluster.local'];
+  const answer = await until('the name of the pod', 180_000, () =>
+    cluster.kubectl('exec', 'store-0', '--', ...lookUp),
+  );
+  expect(answer).toContain(
+    await cluster.kubectl('get', 'pod/store-0', '-o=jsonpath={.status.podIP}'),
+  );
 });

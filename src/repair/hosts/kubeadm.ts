@@ -4,9 +4,10 @@ import { aside, findKubelet } from '../../cluster/external/host-service.ts';
 import { quoted } from '../../lib/advice.ts';
 import { refuse, type Shell } from '../shell.ts';
 import { command } from '../step.ts';
-import { type Host, toolWithinMs } from './host.ts';
+import { graceSeconds, type Host, toolWithinMs } from './host.ts';
 
 const controlPlane = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler'];
+const ctr = 'ctr -n k8s.io';
 const waitSeconds = 180;
 const patiently = { withinMs: (waitSeconds + 30) * 1000 };
 
@@ -27,19 +28,25 @@ export function kubeadmHost(member: MemberDescription, pod: StaticPod, shell: Sh
       command(shell, [
         `for program in pgrep ctr kubectl; do command -v $program >/dev/null || { echo "$program is not installed." >&2; exit 1; }; done`,
         `${findKubelet} || ${refuse('The kubelet does not run, so nothing stops or starts its pods. Start it.')}`,
+        `[ "$(${hostEtcd} | wc -l)" -le 1 ] || ${refuse('Several etcds use the network of this host, so drill cannot tell when this member has stopped. Stop the others.')}`,
       ]),
     ],
     stop: command(
       shell,
-      [...rename(etcd, '', aside), ...waitUntil(`[ -z "$(${hostEtcd})" ]`, 'etcd still runs')],
+      [...rename(etcd, '', aside), ...awaitEnd(['etcd'], hostEtcd, 'etcd still runs')],
       patiently,
     ),
-    start: command(shell, rename(etcd, aside, '')),
+    // A kubelet remembers crashes, and would wait for up to five minutes. Its restart leaves pods running.
+    start: command(shell, [
+      ...rename(etcd, aside, ''),
+      `[ -n "$(${hostEtcd})" ] || ! systemctl -q is-active kubelet || systemctl restart kubelet`,
+    ]),
     tool: (words) =>
       command(
         shell,
         [
-          `ctr -n k8s.io run --rm --mount ${quoted(mount)} ${imageOf(pod)} "drill-$$-$(date +%s%N)" ${words.map(quoted).join(' ')} </dev/null`,
+          `set --; [ ! -d ${quoted(member.dataFolder)} ] || set -- --mount ${quoted(mount)}`,
+          `${ctr} run --rm "$@" ${imageOf(pod)} "drill-$$-$(date +%s%N)" ${words.map(quoted).join(' ')} </dev/null`,
         ],
         { withinMs: toolWithinMs },
       ),
@@ -48,10 +55,7 @@ export function kubeadmHost(member: MemberDescription, pod: StaticPod, shell: Sh
         shell,
         [
           ...rename(others, '', aside),
-          ...waitUntil(
-            `! pgrep -f '^([^ ]*/)?(${controlPlane.join('|')})( |$)'`,
-            'the control plane still runs',
-          ),
+          ...awaitEnd(controlPlane, hostControlPlane, 'the control plane still runs'),
         ],
         patiently,
       ),
@@ -67,8 +71,30 @@ const imageOf = ({ image, manifest }: StaticPod): string =>
     ? quoted(image)
     : `"$(sed -n 's/^[ -]*image: *//p' ${quoted(manifest)} ${quoted(manifest.replace(/[^/]*$/, `${aside}$&`))} 2>/dev/null | tr -d "\\"'")"`;
 
-/** Prints the ids of the etcd processes, except zombies and those that are seen to have another network: pods of applications. */
-export const hostEtcd = `for pid in $(pgrep -x etcd); do ! grep -qs ^State:.Z /proc/$pid/status || continue; net=/proc/$pid/ns/net; [ -e $net ] && [ -e /proc/1/ns/net ] && ! [ $net -ef /proc/1/ns/net ] || echo $pid; done`;
+/** Prints the ids of these processes, except zombies and those that are seen to have another network: pods of applications. */
+const ofHost = (pattern: string): string =>
+  `for pid in $(pgrep ${pattern}); do ! grep -qs ^State:.Z /proc/$pid/status || continue; net=/proc/$pid/ns/net; [ -e $net ] && [ -e /proc/1/ns/net ] && ! [ $net -ef /proc/1/ns/net ] || echo $pid; done`;
+
+export const hostEtcd = ofHost('-x etcd');
+const hostControlPlane = ofHost(`-f '^([^ ]*/)?(${controlPlane.join('|')})( |$)'`);
+
+/**
+ * Waits until the kubelet has ended the pods of these components: until then it may start a crashed one again. It would
+ * give an API server with open watches 30 s.
+ */
+function awaitEnd(components: readonly string[], processes: string, otherwise: string): string[] {
+  const filters = components.map((name) => `labels.tier==control-plane,labels.component==${name}`);
+  return [
+    `processes() { ${processes}; }`,
+    `sandboxes=$(${ctr} containers ls -q ${filters.join(' ')})`,
+    `grace=$(($(date +%s) + ${graceSeconds}))`,
+    'ended() {',
+    '  [ "$(date +%s)" -le $grace ] || processes | xargs -r kill -KILL',
+    `  [ -z "$(processes)" ] && ! ${ctr} tasks ls -q | grep -xF "$sandboxes"`,
+    '}',
+    ...waitUntil('ended', otherwise),
+  ];
+}
 
 export const waitUntil = (condition: string, otherwise: string): string[] => [
   `end=$(($(date +%s) + ${waitSeconds}))`,

@@ -56,12 +56,14 @@ export async function replaceSteps(replacement: Replacement): Promise<Step[]> {
   const file = quoted(`${dataFolder}/${joinFile}`);
   const withFile = (script: (text: string) => string): Command[] =>
     settings.file === undefined ? [] : [command(host.files, [script(quoted(settings.file))])];
-  const stop = [joiner.stop, host.stop];
+  const { controlPlane } = host;
+  // An API server remembers what it has read from the old data, which may be an empty cluster.
+  const stop = [...(controlPlane ? [controlPlane.stop] : []), joiner.stop, host.stop];
   const join: Step[] = [
     { id: 'remove', title: `Remove ${name} from the cluster`, client: removal(change) },
     {
       id: 'move',
-      title: `Stop ${name}, and move its data aside`,
+      title: `Stop ${name}${controlPlane ? ' and its control plane' : ''}, and move its data aside`,
       commands: [[...stop, moveAside(host)]],
     },
     { id: 'add', title: `Add ${name} as a learner`, client: addition(change) },
@@ -114,6 +116,11 @@ export async function replaceSteps(replacement: Replacement): Promise<Step[]> {
         script: [`at ${asItself.endpoint} endpoint health`, 'ctl member list'],
       },
     },
+    ...[controlPlane ?? []].flat().map(({ start, ready }) => ({
+      id: 'start-control-plane',
+      title: `Start the control plane on ${name}, and wait for its API server`,
+      commands: [[start, ready]],
+    })),
   ];
 }
 
