@@ -6,6 +6,7 @@ import {
   rescue,
   type Surroundings,
   withWorkFolder,
+  workFoldersIn,
 } from '../backup/rescue/rescue.ts';
 import { removeLeftovers } from '../backup/take/part-files.ts';
 import { readClusterFile } from '../cluster/external/cluster-file.ts';
@@ -19,7 +20,7 @@ import { interruptSignal } from './interrupt.ts';
 import { nextLines } from './rescue/next-lines.ts';
 import { deletionLines, resultLines } from './rescue/result-lines.ts';
 import { memberRows, tableLines } from './rescue/member-table.ts';
-import { sourcesIn } from './rescue/sources.ts';
+import { sourcesIn, withUniqueNames } from './rescue/sources.ts';
 import { print, say, warnings } from './screen.ts';
 import { writableFolder } from './writable-folder.ts';
 
@@ -63,16 +64,20 @@ export default command({
     const announce = printSteps(process.stderr);
     const choice = { image: given.etcd, program: given['etcd-program'], announce };
     await removeLeftovers(to, Date.now());
+    for (const left of workFoldersIn(to))
+      warn(`${left} has the copies of another rescue. Unless that still runs, remove it.`);
     return withWorkFolder(to, (work) =>
       perform(given, {
         work,
         signal,
         etcdFor: (replay) => findEtcd(replay, choice),
-        warn: (message) => void warnings.write(`drill: Warning: ${message}\n`),
+        warn,
       }),
     );
   },
 });
+
+const warn = (message: string): void => void warnings.write(`drill: Warning: ${message}\n`);
 
 type Given = FlagValues<typeof flags>;
 
@@ -89,11 +94,13 @@ function refuseConflicts(given: Given): void {
 
 async function perform(given: Given, surroundings: Surroundings): Promise<number> {
   const { to, until } = given;
-  const copies =
+  const folders = sourcesIn(given.folders, given['wal-dir']);
+  const copied =
     given.on === undefined
       ? []
       : await copyCluster(await readClusterFile(given.on, process.env), surroundings);
-  const sources = [...copies, ...sourcesIn(given.folders, given['wal-dir'])];
+  const copies = withUniqueNames(copied, folders);
+  const sources = [...copies, ...folders];
   const revision = given.deletions ? 'oldest' : (until ?? Infinity);
   const examined = await examine(sources, [to, ...given.backup], revision, surroundings);
   const members = memberRows(examined, new Map(copies.map(({ name, state }) => [name, state])));

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { mkdir, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { Readable } from 'node:stream';
+import { addAbortSignal, Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { describeMember } from '../../cluster/external/describe/describe-member.ts';
 import type { MemberDescription } from '../../cluster/external/describe/description.ts';
@@ -12,16 +12,18 @@ import { connectEngine } from '../../docker/connect-engine.ts';
 import { openClient } from '../../etcd/client.ts';
 import { allSettled } from '../../lib/all-settled.ts';
 import { quoted } from '../../lib/advice.ts';
-import { DrillError, messageOf } from '../../lib/errors.ts';
+import { codeOf, DrillError, messageOf } from '../../lib/errors.ts';
 import { openSnapshotFile } from '../snapshot/snapshot-file.ts';
 import { NotWritten, writeStream } from '../take/write-stream.ts';
-import { copyContainer, copyMember } from './copy-container.ts';
+import { copyContainer, copyMember, type Folders } from './copy-container.ts';
 import type { Source } from './read-folder.ts';
 import type { Surroundings } from './rescue.ts';
 
 /** A copy of the files of a member. That of an unreachable one is empty. */
 export interface Copied extends Source {
   readonly state: 'running' | 'stopped' | 'unreachable';
+  /** It runs, and served a snapshot. */
+  readonly answers?: boolean;
   readonly peerUrls?: readonly string[];
 }
 
@@ -37,7 +39,7 @@ export async function copyCluster(
       return await copyOne(place, to, { warn, signal });
     } catch (error) {
       signal?.throwIfAborted();
-      if (error instanceof NotWritten) throw error;
+      refuseFull(error, work);
       const name = place.host ?? place.container ?? place.target.member;
       failures.push(`The files of ${name} were not read: ${messageOf(error)}`);
       // A part of a log would look like a whole one.
@@ -52,12 +54,17 @@ export async function copyCluster(
       [...failures, 'Copy the data folders yourself, and name them instead of `--on`.'].join('\n'),
     );
   for (const failure of failures) warn(failure);
-  // Members with the default name are told apart by their place in the file.
-  return copies.map((each, at) =>
-    copies.some((other) => other !== each && other.name === each.name)
-      ? { ...each, name: `${each.name}-${at + 1}` }
-      : each,
-  );
+  return copies;
+}
+
+/** A full disk on this machine is not the fault of a member. */
+function refuseFull(error: unknown, folder: string): void {
+  if (error instanceof NotWritten) throw error;
+  const codes = [error, error instanceof Error && error.cause].map(codeOf);
+  if (codes.includes('ENOSPC') || codes.includes('EDQUOT'))
+    throw new NotWritten(
+      `There is no room for the files of the members in ${folder}. Make room there, or name another folder with \`--to\`.`,
+    );
 }
 
 /** The database of a running member changes while it is copied, so etcd is asked for a snapshot first. */
@@ -70,15 +77,25 @@ async function copyOne(
   const { name, isRunning, peerUrls } = member;
   const [snapshot, database] = [`${to}.db`, join(to, 'snap/db')];
   const refusal = isRunning ? await saveSnapshot(place, snapshot, signal) : undefined;
-  const source = await copyFiles(member, to, signal);
-  if (isRunning && refusal === undefined) {
+  const answers = isRunning && refusal === undefined;
+  const source = await copyFiles({ ...member, onlyLog: answers }, to, signal).catch(
+    async (error: unknown) => {
+      refuseFull(error, to);
+      // A bad sector in the database must not cost the log.
+      await rm(to, { recursive: true, force: true });
+      const log = await copyFiles({ ...member, onlyLog: true }, to, signal);
+      if (!answers) warn(`The database of ${name} was not read: ${messageOf(error)}`);
+      return log;
+    },
+  );
+  if (answers) {
     await mkdir(join(to, 'snap'), { recursive: true });
     await rename(snapshot, database);
   } else if (isRunning && !(await standsStill(member, to, signal))) {
     warn(`The database of ${name} was not used: it keeps changing, and ${refusal}`);
     await rm(database, { force: true });
   }
-  return { ...source, state: isRunning ? 'running' : 'stopped', peerUrls };
+  return { ...source, state: isRunning ? 'running' : 'stopped', answers, peerUrls };
 }
 
 /** Returns why not: a member without a quorum may not answer, or accept no password. */
@@ -117,7 +134,7 @@ function transactionOf(path: string): bigint | undefined {
 }
 
 async function copyFiles(
-  member: MemberDescription,
+  member: MemberDescription & Folders,
   to: string,
   signal: AbortSignal | undefined,
 ): Promise<Source> {
@@ -138,10 +155,7 @@ tar -chf - --exclude='*.tmp' --exclude='*.snap.db' . || [ $? = 1 ]`;
   if (!stdout || !stderr) throw new Error('ssh has no pipes');
   const ended = Promise.all([text(stderr), once(child, 'close')]);
   try {
-    for await (const chunk of stdout) {
-      signal?.throwIfAborted();
-      yield chunk as Buffer;
-    }
+    yield* signal ? addAbortSignal(signal, stdout) : stdout;
     const [said, [status]] = await ended;
     if (status !== 0)
       throw new DrillError(

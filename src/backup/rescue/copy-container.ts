@@ -11,6 +11,8 @@ export interface Folders {
   readonly name: string;
   readonly dataFolder: string;
   readonly logFolder: string;
+  /** Leaves out the folder of the database. */
+  readonly onlyLog?: boolean;
 }
 
 /** Copies the files of a member out of its container, which may be stopped, into the new folder `to`. */
@@ -34,14 +36,14 @@ const archiveOf = (container: Docker.Container, path: string) =>
 
 /** The database comes first, so that the log of a running member is not behind it. `tarOf` finds none for a lost folder. */
 export async function copyMember(
-  { name, dataFolder, logFolder }: Folders,
+  { name, dataFolder, logFolder, onlyLog }: Folders,
   to: string,
   tarOf: (folder: string) => Promise<NodeJS.ReadableStream | undefined>,
 ): Promise<Source> {
   await mkdir(to, { recursive: true, mode: 0o700 });
   const parts = { snap: posix.join(dataFolder, 'member/snap'), wal: logFolder };
   for (const [part, folder] of Object.entries(parts)) {
-    const tar = await tarOf(folder);
+    const tar = onlyLog && part === 'snap' ? undefined : await tarOf(folder);
     if (tar === undefined) continue;
     await saveFiles(tar, (path) => {
       const [, file] = /^(?:\.\/)?(db|[\da-f-]+\.(?:snap|wal))$/.exec(path) ?? [];

@@ -49,6 +49,8 @@ export interface Stretch {
   committed: number;
   /** The last term whose leader replaced some of its entries. */
   replacedIn?: number;
+  /** `--force-new-cluster` replaced some. */
+  droppedByForce?: true;
   readonly changes: MemberChange[];
   /** Members that announced their start, and new versions of the cluster. */
   readonly notices: (Position & { readonly started?: string; readonly version?: string })[];
@@ -93,7 +95,7 @@ export interface Database extends Position {
     readonly clientUrls: readonly string[];
     readonly isLearner: boolean;
   }[];
-  /** Its puts, newest first. The fraction of a revision is the place within a transaction. */
+  /** Its newest puts, newest first. The fraction of a revision is the place within a transaction. */
   readonly puts: { readonly revisions: readonly number[]; readonly hashes: readonly number[] };
 }
 
@@ -105,6 +107,9 @@ export interface DamagedDatabase {
 
 export const isIntact = (database: Folder['database']): database is Database =>
   database !== undefined && !('damage' in database);
+
+/** A restore begins the log at 1 again, with a snapshot of term 1. With the old token, it also keeps all ids. */
+export const isRestored = ({ snapshots }: Log): boolean => snapshots.some(({ term }) => term === 1);
 
 export const lastOf = ({ first, hashes, terms }: Stretch): Position => ({
   index: first + hashes.length - 1,

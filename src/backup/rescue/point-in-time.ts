@@ -26,6 +26,8 @@ export interface Deletions {
 
 /** What the entries of a log did, revision by revision. */
 export interface Past {
+  /** The database with all of them, until the next replay. */
+  readonly path: string;
   readonly summary: Deletions;
   /** One write of each revision: the hash of a put, or a deleted key. */
   readonly writes: ReadonlyMap<number, number | string>;
@@ -58,7 +60,7 @@ export async function readPast(what: Replay, place: Workplace): Promise<Past> {
     firstRevision: what.base.revision,
     lastRevision: headOf('', path).revision,
   };
-  return { summary, writes };
+  return { path, summary, writes };
 }
 
 function addDeleted(deletions: Deletion[], revision: number, key: string): void {

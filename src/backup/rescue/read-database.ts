@@ -1,5 +1,5 @@
 import { setImmediate as breathe } from 'node:timers/promises';
-import { DrillError } from '../../lib/errors.ts';
+import { codeOf, DrillError } from '../../lib/errors.ts';
 import { readClusterState } from '../snapshot/cluster-state.ts';
 import { Damaged } from '../snapshot/damaged.ts';
 import { revisions, type StoredRevision } from '../snapshot/revisions.ts';
@@ -25,6 +25,7 @@ export async function readDatabase(
     }
     return { ...head, isBackup: false, puts };
   } catch (error) {
+    if (codeOf(error) === 'EIO') return { damage: 'the disk cannot read it' };
     if (!(error instanceof DrillError) || error.cause !== undefined) throw error;
     const damage = error instanceof Damaged ? error.detail : 'it is empty, cut off or overwritten';
     return { damage, ...(index !== undefined && { index }) };
@@ -57,10 +58,14 @@ export function headOf(name: string, path: string): Head {
 /** A revision with this fraction is still exact. */
 const placesPerRevision = 4096;
 
+/** They take 16 MB for each database. */
+const mostPuts = 1_000_000;
+
 /** Collects `Database.puts` from the revisions of a file. */
 export function putCollector() {
   const puts = { revisions: [] as number[], hashes: [] as number[] };
   const visit = ({ revision, place, isTombstone, kv }: StoredRevision): void => {
+    if (puts.hashes.length === mostPuts) return;
     if (isTombstone || kv.key.length === 0 || place >= placesPerRevision) return;
     puts.revisions.push(revision + place / placesPerRevision);
     puts.hashes.push(hashOfPut(kv.key, kv.value));

@@ -1,3 +1,4 @@
+import { readdirSync } from 'node:fs';
 import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { DrillError, exitCode, explained } from '../../lib/errors.ts';
@@ -52,6 +53,11 @@ export async function withWorkFolder<T>(to: string, use: (work: string) => Promi
   }
 }
 
+export const workFoldersIn = (to: string): string[] =>
+  readdirSync(to, { withFileTypes: true })
+    .filter((entry) => entry.isDirectory() && entry.name.endsWith('.part'))
+    .map(({ name }) => join(to, name));
+
 /** Reads the members and the backups that matter for a replay up to `revision`. */
 export async function examine(
   sources: readonly Source[],
@@ -71,18 +77,19 @@ export function rescue(
   { to, until }: { readonly to: string; readonly until?: number | undefined },
   surroundings: Surroundings,
 ): Promise<Rescued> {
-  const { routes, witnesses, commit } = examined.judgement;
+  const { routes, witnesses } = examined.judgement;
   const early = routes.filter(({ base }) => base.revision <= (until ?? Infinity));
   if (routes.length > 0 && early.length === 0) throw tooEarly(routes, until);
   return byFirstThatWorks(early, examined, surroundings, async (route, place) => {
     const past = until === undefined ? undefined : await readPast(route, place);
+    if (past) await verify(past.path, route, witnesses);
     const { path, applied } =
       past && until !== undefined
         ? await replayUntil(until, route, past, place)
         : { path: await replay(route, place), applied: route };
     const summary = await verify(path, applied, witnesses);
     // What may be missing at the end of the log comes after a committed entry.
-    const isSettled = past !== undefined && reachOf(applied) <= commit;
+    const isSettled = past !== undefined && isCommitted(applied, witnesses);
     const doubts = route.doubts.filter(({ code }) => !isSettled || !aboutTheEnd.has(code));
     surroundings.signal?.throwIfAborted();
     const result = { summary, applied, doubts, isPointInTime: past !== undefined };
@@ -90,6 +97,13 @@ export function rescue(
     return { ...saved, doubts, ...(past && { past: past.summary }) };
   });
 }
+
+const isCommitted = ({ entries }: Replay, witnesses: readonly Database[]): boolean =>
+  entries
+    .slice(-1)
+    .every(
+      ({ stretch, to }) => to <= stretch.committed || witnesses.some(({ index }) => to <= index),
+    );
 
 const aboutTheEnd = new Set<Doubt['code']>(['minority', 'unknown-voters', 'gap']);
 
@@ -145,9 +159,10 @@ async function verify(
 ): Promise<SnapshotSummary> {
   const { puts, visit } = putCollector();
   const summary = await openSnapshot(path, { skipHashCheck: true, visit });
-  for (const witness of witnesses.filter(({ index }) => index <= reachOf(applied))) {
+  for (const witness of witnesses) {
     const differing = sharedPuts(witness, { puts }).find(({ own, other }) => own !== other);
-    if (differing || witness.revision > summary.revision)
+    const isBehind = witness.index <= reachOf(applied) && witness.revision > summary.revision;
+    if (differing || isBehind)
       throw new ReplayFailed(
         `its result differs from ${witness.name} at revision ${Math.floor(differing?.revision ?? witness.revision)}`,
       );

@@ -47,7 +47,8 @@ function databaseText(database: Folder['database'], { witnesses }: Judgement): s
 }
 
 function logText(log: Log, standing: Standing, { voters }: Judgement): string {
-  const [first, last] = [log.stretches[0], log.stretches.at(-1)];
+  const last = log.stretches.at(-1);
+  const first = log.stretches.find(({ hashes }) => hashes.length > 0) ?? last;
   const end = last && lastOf(last);
   const entries =
     first && end && `entries ${count(first.first)} to ${count(end.index)}, term ${end.term}`;

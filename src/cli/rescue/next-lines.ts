@@ -18,8 +18,17 @@ export function nextLines(
       `Next: write back deleted keys with ${advice`recover --from ${path} --prefix PREFIX --on ${on}`},`,
       `  or take the whole cluster back with ${restore}`,
     ];
+  // The copy of a running member says little about it, and a restore would drop what it acknowledges meanwhile.
+  if (copies.filter(({ answers }) => answers).length > copies.length / 2)
+    return [
+      `Most members answer, so the cluster may need no restore. Next: ${advice`diagnose --on ${on}`}`,
+    ];
+  const better = doubts.find((doubt) => doubt.code === 'other-backup');
+  if (better && better.revision > manifest.revision)
+    return [`Next, if you find nothing better: ${advice`restore ${better.path} --on ${on}`}`];
+  if (doubts.length > 0) return [`Next, if you find nothing better: ${restore}`];
   const { sound, broken, isMajority } = startable(examined);
-  if (doubts.length > 0 || !isMajority) return [`Next: ${restore}`];
+  if (!isMajority) return [`Next: ${restore}`];
   const moved = copies.filter(({ name, peerUrls }) => {
     const stored = manifest.members.find((member) => member.name === name)?.peerUrls;
     return stored && peerUrls && !stored.some((url) => peerUrls.includes(url));
@@ -29,17 +38,20 @@ export function nextLines(
       `The data is whole, but the cluster knows ${nameList(moved)} by other addresses.`,
       `Next: give the members their old addresses again, or ${restore}`,
     ];
-  const isRunning = (name: string): boolean =>
-    copies.some((copy) => copy.name === name && copy.state === 'running');
-  const stopped = sound.filter((name) => !isRunning(name));
-  const [first] = broken;
-  const steps = [
-    stopped.length > 0 && `Next: start ${listed(stopped)}, with the same addresses as before.`,
-    first &&
-      `Keep ${listed(broken)} stopped. Once the others have a leader: ${advice`replace ${first} --on ${on}`}`,
-  ];
   return [
     `The cluster needs no restore: the files of ${listed(sound)} are whole.`,
-    ...steps.filter((step) => typeof step === 'string'),
+    `Next: start them, with the same addresses as before.`,
+    ...replaceLines(broken, copies, on),
+  ];
+}
+
+/** An unreachable member may be sound. */
+function replaceLines(broken: readonly string[], copies: readonly Copied[], on: string): string[] {
+  const [first] = broken;
+  if (first === undefined) return [];
+  const isKnown = copies.every(({ state }) => state !== 'unreachable') && copies.length > 0;
+  const replace = advice`replace ${first} --on ${on}`;
+  return [
+    `${isKnown ? 'Keep' : 'If their files are lost or damaged, keep'} ${listed(broken)} stopped. Once the others have a leader: ${replace}`,
   ];
 }

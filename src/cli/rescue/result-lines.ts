@@ -18,7 +18,7 @@ export function resultLines(rescued: Rescued, { judgement }: Examined): string[]
       ];
   return [
     ...(past ? [...deletionLines(past), ''] : []),
-    `  ✓ Rebuilt revision ${count(manifest.revision)} from ${originText(manifest)}`,
+    `  ✓ Rebuilt revision ${count(manifest.revision)} from ${originText(manifest)}, with etcd ${manifest.etcdVersion}`,
     ...(doubts.length === 0 ? known : doubts.map((doubt) => `  ? ${doubtText(doubt)}`)),
     `saved ${path}${alarmText(manifest.alarms ?? [])}`,
   ];
@@ -34,6 +34,10 @@ function doubtText(doubt: Doubt): string {
       return `The last writes may be missing: whole logs were read of only ${doubt.read} of ${amount(doubt.voters, 'voter')}. If another member has its files, add them.`;
     case 'gap':
       return `Entries ${count(doubt.reached + 1)} to ${count(doubt.last)} are missing: no log leads to them from a database. Add a newer backup with \`--backup\`, or more members.`;
+    case 'forced':
+      return 'Writes may be missing: `--force-new-cluster` dropped the last entries of a member. If you have the folders from before, rescue those.';
+    case 'unproven-backup':
+      return `Writes may be missing: the cluster was restored with its old ids, and ${doubt.name} may be from before that. Add more members, or a later backup.`;
     case 'v2-data':
       return 'The keys of the v2 API are missing: no backup can contain them.';
     case 'histories': {
@@ -47,7 +51,7 @@ function doubtText(doubt: Doubt): string {
     case 'blind-vote':
       return `Writes may be missing: ${doubt.name} voted after it had lost its disk, and the new leader dropped entries of ${listed(doubt.others)}. Compare with a rescue from only those folders.`;
     case 'other-backup':
-      return `The logs do not lead up to the backup ${doubt.path} (revision ${count(doubt.revision)}): they are outdated, or the cluster began anew. That backup may be the better one.`;
+      return `The members' files do not lead up to the backup ${doubt.path} (revision ${count(doubt.revision)}): they are outdated, or the cluster began anew. That backup may be the better one.`;
     case 'differs-from-log':
       return `Values may be wrong: the database of ${doubt.name} has a write that the log lacks. Add a backup with \`--backup\`, or more members.`;
     case 'databases-differ':

@@ -15,3 +15,14 @@ function splitLog(pair: string, names: readonly string[]): [string, string] {
     `\`--wal-dir ${pair}\` does not begin with one of the data folders. Write \`--wal-dir FOLDER=DIR\`, with FOLDER as you named it.`,
   );
 }
+
+/** Members with the default name, and a folder with the name of a member, are told apart by their place. */
+export const withUniqueNames = <T extends Source>(
+  sources: readonly T[],
+  others: readonly Source[],
+): T[] =>
+  sources.map((each, at) =>
+    [...sources, ...others].some((other) => other !== each && other.name === each.name)
+      ? { ...each, name: `${each.name} (${at + 1})` }
+      : each,
+  );

@@ -344,6 +344,66 @@ describe('a second history is named, and the longer one saved', () => {
   });
 });
 
+describe('after a restore with the old ids', () => {
+  const later = history(30, {}, 'b');
+  const restored = (id: number, shape: Shape = {}) =>
+    member(id, { entries: later, restored: true, ...shape });
+
+  test('an old folder is another history', async () =>
+    expect(
+      await judged([member(1, { after: 40 }), restored(2), restored(3)], backupAt(50)),
+    ).toMatchObject({
+      doubts: ['histories', 'minority'],
+      standings: 'whole other-history other-history',
+    }));
+
+  test('a backup connects only if the log has its writes', async () => {
+    const logs = [1, 2].map((id) => restored(id, { database: null }));
+    expect((await judged(logs, backupAt(20, later))).doubts).toEqual([]);
+    const compacted = backupAt(20, usual, { compactRevision: 20 });
+    expect((await judged(logs, compacted)).doubts).toEqual(['unproven-backup']);
+  });
+
+  test('the restored backup raises no doubt', async () => {
+    const database = databaseAt('m1', 30, later, { revision: 1000 });
+    const backup = backupAt(3, later, { index: 500, revision: 900 });
+    expect((await judged([restored(1, { database }), restored(2)], backup)).doubts).toEqual([]);
+  });
+});
+
+test('a database that was restored into the folder of one member is not replayed again', async () => {
+  const database = databaseAt('m1', 50, usual, { index: 3, term: 1 });
+  const others = [2, 3].map((id) => member(id, { database: null }));
+  expect(
+    await judged([member(1, { to: 3, joined: 1, restored: true, database }), ...others]),
+  ).toMatchObject({ base: '', doubts: [] });
+});
+
+describe('what `--force-new-cluster` dropped is noticed', () => {
+  const removal = (index: number, id: number) => ({
+    index,
+    term: 3,
+    ...change('remove', id, { requestId: 0 }),
+  });
+
+  test('in the logs of the others', async () => {
+    const entries = [...history(90), removal(91, 2), removal(92, 3)];
+    const others = [2, 3].map((id) => member(id, { commit: 90 }));
+    expect((await judged([member(1, { entries }), ...others])).doubts).toEqual(['histories']);
+  });
+
+  test('in its own log', async () => {
+    const entries = [...history(100), removal(91, 3), removal(92, 2)];
+    const forced = member(1, { entries, commit: 92, database: databaseAt('m1', 80) });
+    expect((await judged([forced, member(2, { to: 70 })])).doubts).toEqual(['forced']);
+  });
+});
+
+test('a backup that is newer than what can be saved is named', async () => {
+  const old = member(1, { after: 40, database: databaseAt('m1', 10) });
+  expect((await judged([old], backupAt(30))).doubts).toContain('other-backup');
+});
+
 test('writes of the v2 API are missing in any backup', async () => {
   const data = encode(numbered(1, Buffer.from('PUT'), Buffer.from('/1/key')));
   const entries = history(100, { 10: { data } });

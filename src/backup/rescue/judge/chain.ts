@@ -1,4 +1,4 @@
-import { lastOf, type Position, type Stretch, termAt } from '../evidence.ts';
+import { lastOf, type Log, type Position, type Stretch, termAt } from '../evidence.ts';
 
 /** The entries `from` to `to` of a stretch. */
 export interface Link {
@@ -73,13 +73,25 @@ export function relate(stretch: Stretch, chain: Chain): 'contradicts' | 'shares'
     for (let index = Math.max(link.from, stretch.first); index <= last; index += 1) {
       const hash = hashAt(stretch, index);
       if (hash === hashAt(link.stretch, index)) shares ||= isRequest(stretch, index);
-      else if (index <= stretch.committed || termAt(stretch, index) === termIn(chain, index))
-        return 'contradicts';
-      else break; // A later leader replaced the rest.
+      else if (mayBeReplaced(stretch, index, link.stretch)) break;
+      else return 'contradicts';
     }
   }
   return shares ? 'shares' : 'apart';
 }
+
+/** A leader of another term may replace what is not committed. `--force-new-cluster` replaces anything. */
+const mayBeReplaced = (stretch: Stretch, index: number, by: Stretch): boolean =>
+  index > stretch.committed &&
+  termAt(stretch, index) !== termAt(by, index) &&
+  !by.changes.some((change) => change.isForced && change.index === index);
+
+/** Whether a log is part of the chain, or shares a request with it. */
+export const isLinked = ({ stretches }: Log, chain: Chain): boolean =>
+  stretches.some(
+    (stretch) =>
+      chain.some((link) => link.stretch === stretch) || relate(stretch, chain) === 'shares',
+  );
 
 /** Neither the first members, which are of term 1, nor the empty entry of a new leader. */
 function isRequest(stretch: Stretch, index: number): boolean {

@@ -1,4 +1,4 @@
-import type { Database, Log } from '../evidence.ts';
+import { type Database, isRestored, type Log } from '../evidence.ts';
 import { type Chain, termIn } from './chain.ts';
 
 /** The puts that a log asks for. */
@@ -6,8 +6,10 @@ export interface LoggedPuts {
   readonly has: (hash: number) => boolean;
   /** The index of the first; infinite without any, or if not all are known. */
   readonly first: number;
-  /** The log begins with an empty database. */
-  readonly isComplete: boolean;
+  /** No put keeps the value of its key. */
+  readonly areKnown: boolean;
+  /** What the database was at entry 1, if the log still has that entry. */
+  readonly origin: 'empty' | 'restored' | undefined;
 }
 
 export function loggedPuts(chain: Chain, logs: readonly Log[]): LoggedPuts {
@@ -17,38 +19,67 @@ export function loggedPuts(chain: Chain, logs: readonly Log[]): LoggedPuts {
   return {
     has: (hash) => sorted.some((hashes) => includes(hashes, hash)),
     first: Math.min(...stretches.map(({ firstPut }) => (areKnown && firstPut) || Infinity)),
-    isComplete: areKnown && beginsEmpty(chain, logs),
+    areKnown,
+    origin: originOf(chain, logs),
   };
 }
 
-/** The log of a restored cluster begins at 1, too, but with a snapshot of term 1. Damage could hide that. */
-export function beginsEmpty(chain: Chain, logs: readonly Log[]): boolean {
+export const beginsEmpty = (chain: Chain, logs: readonly Log[]): boolean =>
+  originOf(chain, logs) === 'empty';
+
+/** Unknown if damage ends the first stretch so early that it could hide the mark of a restore. */
+function originOf(chain: Chain, logs: readonly Log[]): LoggedPuts['origin'] {
   const first = chain[0]?.stretch;
-  if (first?.first !== 1 || !first.terms.some(({ term }) => term > 1)) return false;
-  const founders = logs.filter(({ stretches }) => stretches[0]?.first === 1);
-  return founders.every(({ snapshots }) => snapshots.every(({ term }) => term !== 1));
+  if (first?.first !== 1) return undefined;
+  if (logs.some(isRestored)) return 'restored';
+  return first.terms.some(({ term }) => term > 1) ? 'empty' : undefined;
 }
 
-function includes(sorted: Int32Array, wanted: number): boolean {
-  let [low, high] = [0, sorted.length];
+/** The first of `length` places that is not before what is looked for. */
+function search(length: number, isBefore: (at: number) => boolean): number {
+  let [low, high] = [0, length];
   while (low < high) {
     const middle = (low + high) >>> 1;
-    if ((sorted[middle] ?? 0) < wanted) low = middle + 1;
+    if (isBefore(middle)) low = middle + 1;
     else high = middle;
   }
-  return sorted[low] === wanted;
+  return low;
 }
 
-/** `outside`: the log lacks the last entry of the database. */
-export type Fit = 'connects' | 'outside' | 'differs';
+const includes = (sorted: Int32Array, hash: number): boolean =>
+  sorted[search(sorted.length, (at) => (sorted[at] ?? 0) < hash)] === hash;
+
+function putAt({ puts: { revisions, hashes } }: Database, revision: number): number | undefined {
+  const found = search(revisions.length, (at) => (revisions[at] ?? 0) > revision);
+  return revisions[found] === revision ? hashes[found] : undefined;
+}
+
+/** `outside`: the log lacks the last entry of the database. `unproven`: it may be from before a restore. */
+export type Fit = 'connects' | 'unproven' | 'outside' | 'differs';
 
 export function fitOf(database: Database, chain: Chain, puts: LoggedPuts): Fit {
   const term = termIn(chain, database.index);
   // etcd 3.4 stores no index before the first write.
   if (term === undefined || (database.index === 0 && database.revision > 1)) return 'outside';
   if (database.term !== 0 && database.term !== term) return 'differs';
-  return hasOtherPut(database, puts) ? 'differs' : 'connects';
+  if (isRenumbered(database, term, puts) || hasOtherPut(database, puts)) return 'differs';
+  const needsProof = database.isBackup && puts.origin === 'restored';
+  return needsProof && !hasLoggedPuts(database, puts) ? 'unproven' : 'connects';
 }
+
+/** A restore by hand gives a database one of the first indexes, whatever it contains. */
+function isRenumbered(
+  { index, revision, puts }: Database,
+  term: number,
+  logged: LoggedPuts,
+): boolean {
+  if (logged.origin === 'empty') return revision > (term === 1 ? 1 : index);
+  return term === 1 && puts.hashes.slice(0, 1).some(logged.has);
+}
+
+/** Counts each put once, because clients repeat some in every history. */
+const hasLoggedPuts = ({ puts }: Database, logged: LoggedPuts): boolean =>
+  [...new Set(puts.hashes.slice(0, neighbors))].filter(logged.has).length > neighbors / 2;
 
 /**
  * Whether the database has a put that the log would have to have. Entries contain no revisions, so the log is known
@@ -57,7 +88,7 @@ export function fitOf(database: Database, chain: Chain, puts: LoggedPuts): Fit {
 function hasOtherPut({ puts, index, compactRevision }: Database, logged: LoggedPuts): boolean {
   const missing = puts.hashes.findIndex((hash) => !logged.has(hash));
   if (missing === -1) return false;
-  if (logged.isComplete) return true;
+  if (logged.areKnown && logged.origin === 'empty') return true;
   if (logged.first > index) return false;
   if (missing === 0 && (puts.revisions[0] ?? 0) >= compactRevision + 1) return true;
   // A put that is repeated within the log says nothing about where the log begins.
@@ -81,9 +112,7 @@ export function disputeOf(
   for (const rival of others.filter(({ isBackup }) => isBackup || !database.isBackup))
     for (const { revision, own, other } of sharedPuts(database, rival)) {
       if (own === other || (logged.has(own) && !logged.has(other))) continue;
-      const isOutvoted =
-        !rival.isBackup &&
-        others.some(({ puts }) => puts.hashes[puts.revisions.indexOf(revision)] === own);
+      const isOutvoted = !rival.isBackup && others.some((third) => putAt(third, revision) === own);
       if (!isOutvoted) return { other: rival.name, revision: Math.floor(revision) };
     }
   return undefined;

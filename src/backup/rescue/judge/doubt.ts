@@ -1,6 +1,6 @@
 /** Why acknowledged writes may be missing. */
 export type Doubt =
-  | { readonly code: 'no-log' | 'unknown-voters' | 'v2-data' }
+  | { readonly code: 'no-log' | 'forced' | 'unknown-voters' | 'v2-data' }
   | { readonly code: 'minority'; readonly read: number; readonly voters: number }
   /** The entries after `reached` are known to exist, but cannot be applied. */
   | { readonly code: 'gap'; readonly reached: number; readonly last: number }
@@ -13,7 +13,7 @@ export type Doubt =
   /** A member without its log helped to elect a leader that dropped entries of `others`. */
   | { readonly code: 'blind-vote'; readonly name: string; readonly others: readonly string[] }
   | { readonly code: 'other-backup'; readonly path: string; readonly revision: number }
-  | { readonly code: 'differs-from-log'; readonly name: string }
+  | { readonly code: 'differs-from-log' | 'unproven-backup'; readonly name: string }
   | {
       readonly code: 'databases-differ';
       readonly name: string;

@@ -1,5 +1,5 @@
-import { type Folder, lastOf, type Log, type Stretch } from '../evidence.ts';
-import { type Chain, chainTo, endOf, newestFirst, relate } from './chain.ts';
+import { type Folder, isRestored, lastOf, type Log, type Stretch } from '../evidence.ts';
+import { type Chain, chainTo, endOf, isLinked, newestFirst, relate } from './chain.ts';
 
 export type Logged = Folder & { readonly log: Log };
 
@@ -29,7 +29,11 @@ export function historiesOf(folders: readonly Logged[]): History[] {
   const ofCluster = folders.filter(({ log }) => [clusterId, ''].includes(log.clusterId));
   // Only logs that agree with the best one may extend it, and then they must agree with each other.
   const candidates = agreeing(ofCluster, chainOf([owner]));
-  const own = agreeing(candidates, chainOf(candidates));
+  const longest = chainOf(candidates);
+  // A restored cluster shares its data with the old one, so only its entries tell them apart.
+  const own = agreeing(candidates, longest).filter(
+    ({ log }) => !isRestored(log) || isLinked(log, longest),
+  );
   const history = { folders: own, clusterId, stretches: stretchesOf(own), chain: chainOf(own) };
   const others = historiesOf(folders.filter((folder) => !own.includes(folder)));
   return [history, ...others].toSorted((a, b) => endOf(b.chain) - endOf(a.chain));

@@ -1,6 +1,14 @@
-import { type Database, type Evidence, type Folder, isIntact, lastOf } from '../evidence.ts';
+import {
+  type Database,
+  type Evidence,
+  type Folder,
+  isIntact,
+  isRestored,
+  lastOf,
+  type Log,
+} from '../evidence.ts';
 import { between, type Chain, chainTo, endOf, newestFirst } from './chain.ts';
-import { beginsEmpty, disputeOf, type Fit, fitOf, loggedPuts } from './databases.ts';
+import { beginsEmpty, disputeOf, type Fit, fitOf, loggedPuts, sharedPuts } from './databases.ts';
 import type { Doubt } from './doubt.ts';
 import { doubtsAboutEmptyDisks } from './empty-disks.ts';
 import { historiesOf, type History, type Logged } from './histories.ts';
@@ -22,8 +30,6 @@ export interface Judgement {
   /** The databases that connect and that nothing disputes. A result must agree with them. */
   readonly witnesses: readonly Database[];
   readonly clusterId: string;
-  /** Up to here, the entries are known to be committed. */
-  readonly commit: number;
   /** The ids of the voters at the end of the log, and how many of their logs are whole. */
   readonly voters: readonly string[];
   readonly read: number;
@@ -70,17 +76,22 @@ export function judge({ folders, backups }: Evidence): Judgement {
       sets.at(-1) ?? [],
       folders.filter(({ name }) => standings.get(name) === 'anew'),
     ),
-    ...doubtsAboutBackup(backups[0], history, fits),
   ];
+  const newest = backups.slice(0, 1).find((backup) => !wasRestored(backup, logs, witnesses));
   const routes = routesOf(history, databases, whole, commit)
     .map((route) => ({
       ...route,
-      doubts: [...doubts, ...route.doubts, ...doubtsAbout(route.base)],
+      doubts: [
+        ...doubts,
+        ...route.doubts,
+        ...doubtsAbout(route.base),
+        ...doubtsAboutBackup(newest, route, fits),
+      ],
     }))
     .toSorted(bestFirst);
   const voters = sets.at(-1) ?? [];
   const { clusterId } = history;
-  return { standings, routes, witnesses, clusterId, commit, voters, read: readOf(voters) };
+  return { standings, routes, witnesses, clusterId, voters, read: readOf(voters) };
 }
 
 const noHistory: History = { folders: [], clusterId: '', stretches: [], chain: [] };
@@ -99,7 +110,8 @@ function weigh(databases: readonly Database[], { chain, folders }: History) {
     const { name } = database;
     if (fits.get(database) === 'differs') return [{ code: 'differs-from-log', name }];
     const dispute = disputeOf(database, rivals, puts);
-    return dispute ? [{ code: 'databases-differ', name, ...dispute }] : [];
+    if (dispute) return [{ code: 'databases-differ', name, ...dispute }];
+    return fits.get(database) === 'unproven' ? [{ code: 'unproven-backup', name }] : [];
   };
   const doubts = new Map(databases.map((database) => [database, doubtsOf(database)]));
   return { fits, doubtsAbout: (database: Database) => doubts.get(database) ?? [] };
@@ -120,18 +132,34 @@ function doubtsAboutLogs(
   if (sets.length === 0) doubts.push({ code: 'unknown-voters' });
   const lacking = sets.find((voters) => readOf(voters) <= voters.length / 2);
   if (lacking) doubts.push({ code: 'minority', read: readOf(lacking), voters: lacking.length });
-  if (histories[0]?.stretches.some(({ writesV2 }) => writesV2)) doubts.push({ code: 'v2-data' });
+  const stretches = histories[0]?.stretches ?? [];
+  if (stretches.some(({ droppedByForce }) => droppedByForce)) doubts.push({ code: 'forced' });
+  if (stretches.some(({ writesV2 }) => writesV2)) doubts.push({ code: 'v2-data' });
   return doubts;
 }
 
-/** If the logs do not lead up to the newest backup, they are outdated, or the cluster began anew. */
+/** Whether the cluster began with this backup, or a later one, and went on from there. */
+const wasRestored = (
+  backup: Database,
+  logs: readonly Log[],
+  witnesses: readonly Database[],
+): boolean =>
+  logs.some(isRestored) &&
+  witnesses.some(
+    (witness) =>
+      witness !== backup &&
+      witness.revision >= backup.revision &&
+      sharedPuts(backup, witness).every(({ own, other }) => own === other),
+  );
+
+/** If a route does not lead up to the newest backup, the members are outdated, or the cluster began anew. */
 function doubtsAboutBackup(
   newest: Database | undefined,
-  { chain }: History,
+  route: Route,
   fits: ReadonlyMap<Database, Fit>,
 ): Doubt[] {
-  if (newest === undefined || chain.length === 0) return [];
-  const isOther = fits.get(newest) === 'differs' || newest.index > endOf(chain);
+  if (newest === undefined) return [];
+  const isOther = fits.get(newest) === 'differs' || newest.index > reachOf(route);
   return isOther ? [{ code: 'other-backup', path: newest.name, revision: newest.revision }] : [];
 }
 
@@ -159,7 +187,7 @@ function routesOf(
     const isOwn = (base: Database): boolean => folders.some(({ database }) => database === base);
     const usable = (base: Database): boolean => {
       const fit = fitOf(base, chain, puts);
-      return fit === 'connects' || (fit === 'differs' && isOwn(base));
+      return fit === 'differs' ? isOwn(base) : fit !== 'outside';
     };
     const doubts = isEnough && end >= commit ? [] : [gapAfter(end)];
     return [...databases.filter(usable), ...(beginsEmpty(chain, logs) ? [emptyDatabase] : [])].map(

@@ -1,5 +1,5 @@
 import { type Database, type Folder, isIntact, lastOf, type Log } from '../evidence.ts';
-import { relate } from './chain.ts';
+import { isLinked } from './chain.ts';
 import { sharedPuts } from './databases.ts';
 import type { History, Logged } from './histories.ts';
 
@@ -63,19 +63,17 @@ function replacesEarlier(log: Log, folders: readonly Logged[]): boolean {
   return [...starts, ...listings].some(({ term }) => term < joinedInTerm);
 }
 
+/** A log from before the best one is related if the newest write of its member is in another database, too. */
 function isRelated(
   { log, database }: Folder,
   { chain }: History,
   databases: readonly Database[],
 ): boolean {
-  const isLinked = log?.stretches.some(
-    (stretch) =>
-      chain.some((link) => link.stretch === stretch) || relate(stretch, chain) === 'shares',
-  );
-  if (isLinked) return true;
+  if (log && isLinked(log, chain)) return true;
   if (!isIntact(database)) return false;
   const shared = databases.flatMap((other) => [...sharedPuts(database, other).take(comparedPuts)]);
-  return shared.length > 0 && shared.every(({ own, other }) => own === other);
+  const hasNewest = shared.some(({ revision }) => revision === database.puts.revisions[0]);
+  return hasNewest && shared.every(({ own, other }) => own === other);
 }
 
 const comparedPuts = 1000;

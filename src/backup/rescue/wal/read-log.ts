@@ -123,7 +123,9 @@ function beginAfter(reading: Reading, snapshot: Position): void {
 function append(stretch: Stretch, entry: Entry): void {
   const { index, term } = entry;
   const { terms, changes, notices, hashes } = stretch;
+  const change = entry.changesMembers ? memberChangeOf(entry) : undefined;
   if (index < nextOf(stretch)) {
+    if (change?.isForced) stretch.droppedByForce = true;
     stretch.replacedIn = term;
     hashes.length = index - stretch.first;
     for (const list of [terms, changes, notices])
@@ -131,7 +133,7 @@ function append(stretch: Stretch, entry: Entry): void {
   }
   hashes.push(hashOf(entry));
   if (terms.at(-1)?.term !== term) terms.push({ index, term });
-  if (entry.changesMembers) changes.push(memberChangeOf(entry));
+  if (change) changes.push(change);
   else noteRequest(stretch, entry);
 }
 

@@ -37,7 +37,7 @@ export function* recordsIn(
     checksum.value = frame?.crc;
     offset = frame?.end ?? offset + wordBytes;
   }
-  if (written === 0 || (isLast && wasTruncated(file, written)))
+  if (written === 0 || (isLast && lacksEnd(file, written)))
     yield { offset: written, type: 'damage' };
 }
 
@@ -97,9 +97,12 @@ function holds({ type, crc, data }: Frame, before: number | undefined, offset: n
   return before !== undefined && crc === crc32c(data, before);
 }
 
-/** A file system or a broken copy cuts a file at a block, which may be the end of a record. etcd's repair cuts at any record. */
-const wasTruncated = ({ length }: Buffer, written: number): boolean =>
-  length < preallocatedBytes && length % sectorBytes === 0 && written > length - wordBytes;
+/**
+ * Whether more must have followed a last file that ends with a record: it is full, or was cut at a block, as by a file
+ * system or a broken copy. etcd's repair cuts it at any record.
+ */
+const lacksEnd = ({ length }: Buffer, written: number): boolean =>
+  written > length - wordBytes && (length >= preallocatedBytes || length % sectorBytes === 0);
 
 /** Whether the frame is the last one, and a sector of it never reached the disk. A flipped bit leaves no such sector. */
 function isTorn(file: Buffer, offset: number, written: number): boolean {
