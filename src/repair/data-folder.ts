@@ -59,6 +59,13 @@ export function moveData(
   const [source, target] = [from, to].map((suffix) => (suffix ? `member.${suffix}` : 'member'));
   const [oldLog, newLog] = [from, to].map((suffix) => (suffix ? `"\${logs}${suffix}"` : '"$log"'));
   return [
+    // etcd locks its database, however it was started.
+    ...(from
+      ? []
+      : [
+          '[ ! -e member/snap/db ] || flock -w 10 member/snap/db true ||',
+          `  ${refuse(`An etcd still has its data in ${member.dataFolder} open. Stop that process.`)}`,
+        ]),
     `[ ! -e ${source} ] || mv -T ${source} ${target}`,
     ...(hasSeparateLog(member)
       ? [

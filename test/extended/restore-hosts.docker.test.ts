@@ -122,6 +122,7 @@ test('two of three members lose their disks: attach finds them, and one command 
   expect((await attach()).stdout).toContain('prod.yaml');
   const output = await succeed(...restore, '--yes');
   expect(output).toContain('restore3 has newer data than the backup');
+  expect(output).toMatch(/Save what the cluster has now: backups.before-restore.etcd-/);
   await expectKeys(['saved']);
 });
 
@@ -205,7 +206,7 @@ const kills = [
   ['place', '/aside ]'],
   ['start', 'systemctl start'],
   ['compare', undefined],
-  ['finish', '/finished ]'],
+  ['finish', '/finished ]; then'],
 ] as const;
 
 test.for(kills)('killed in the step %s, the same command finishes it', async ([step, text]) => {

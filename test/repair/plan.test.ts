@@ -30,6 +30,7 @@ const planFor = (found: readonly Site[], changes = {}, version = '3.6.0'): Plan 
   planRestore({ summary: { ...summary, members, ...changes } }, surveyOf(found), [version], {
     bump: undefined,
     newAddresses: false,
+    oldClusterStopped: false,
   });
 
 /** The members, each with these marks of a restore. */
@@ -69,7 +70,7 @@ test('refuses what would not become the cluster of the backup', () => {
     ...site,
     host: { ...site.host, member: { ...site.host.member, invocation } },
   }));
-  expect(() => planFor(forced)).toThrow('m1 starts with `--force-new-cluster`');
+  expect(() => planFor(forced)).toThrow('m1 has `--force-new-cluster`');
 });
 
 test('needs a majority of the hosts, and every member in the cluster file', () => {
@@ -77,15 +78,29 @@ test('needs a majority of the hosts, and every member in the cluster file', () =
   expect(() => requireReach({ ...surveyOf(sites.slice(0, 1)), unreachable }, true)).toThrow(
     'only 1 of 3 hosts',
   );
-  expect(() => requireReach({ ...surveyOf(sites.slice(0, 2)), listed: members }, false)).toThrow(
-    'also has m3',
+  expect(() => planFor(sites.slice(0, 2))).toThrow('also has m3');
+  expect(() => planFor(sites, { members: members.slice(0, 2) })).toThrow(
+    'm3 is at http://m3:2380, where the backup has no member',
   );
+});
+
+test('the old cluster is the survivor, not a member that leads alone on an empty disk', () => {
+  const statuses = [
+    { revision: 80, leader: '1', clusterId: 'empty' },
+    undefined,
+    { revision: 1577, clusterId: 'old' },
+  ];
+  const { old } = planFor(
+    sites.map((site, index) => ({ ...site, status: statuses[index] as MemberStatus })),
+  );
+  expect(old).toMatchObject({ clusterId: 'old', withLeader: [] });
 });
 
 test('an undo starts only members with old data, and refuses if that was deleted', () => {
   const plan = planFor(
     sites.map((site) => ({ ...site, entries: site.name === 'm3' ? ['member'] : [] })),
   );
+  plan.old.running.push('m2', 'm3');
   const restored = after(plan, finished, finished, finished);
   const undo = (found: Site[]) =>
     undoSteps(plan, surveyOf(found), { file: 'a.yaml', program: 'drill', saveTo: 'x' });

@@ -11,7 +11,7 @@ import { type Choice, chooseBackup } from '../../repair/restore/choose-backup.ts
 import { planRestore, unfinishedIn } from '../../repair/restore/plan.ts';
 import { type Restore, restoreSteps } from '../../repair/restore/restore-steps.ts';
 import { type Plan, suffixes } from '../../repair/restore/state.ts';
-import { clusterIdsOf, requireReach, type Survey } from '../../repair/restore/survey.ts';
+import { clusterIdsOf, marksOf, requireReach, type Survey } from '../../repair/restore/survey.ts';
 import { ageText } from '../backup/backup-lines.ts';
 import { commandLine } from '../command-line.ts';
 import { performRepair, type Prepared, preparing } from '../repair.ts';
@@ -27,7 +27,11 @@ const forgottenAfterMs = 86_400_000;
 
 /** `restore` without `--member`: restores the whole cluster, or prints the plan or the script. */
 export async function restoreOnCluster(flags: RestoreFlags): Promise<number | undefined> {
-  const wishes = { bump: readBump(flags), newAddresses: flags['new-addresses'] };
+  const wishes = {
+    bump: readBump(flags),
+    newAddresses: flags['new-addresses'],
+    oldClusterStopped: flags['old-cluster-stopped'],
+  };
   await using opened = new AsyncDisposableStack();
   // Only the backup tells whether drill must know the hosts: with k3s it need not.
   const found = await openCluster(flags.on, opened).catch((error: unknown) => {
@@ -100,6 +104,8 @@ async function perform(
 ): Promise<number> {
   const { plan, backup, survey, version } = restore;
   const notices = warningsAbout(restore);
+  if (survey.sites.some((site) => marksOf(site, plan)))
+    say(`    The restore that began at ${plan.startedAt} goes on.`);
   say(...notices.map((notice) => `    WARNING: ${notice}`));
   const { exitCode, isComplete, tookMs, outageMs } = await performRepair(
     {

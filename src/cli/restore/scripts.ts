@@ -112,6 +112,7 @@ async function assumedScript(
   const plan = planRestore(backup, survey, [version], {
     bump: readBump(flags),
     newAddresses: true,
+    oldClusterStopped: true,
   });
   const access = accessOf(flags, dirname(backup.summary.path));
   const restore = {

@@ -5,6 +5,7 @@ import { settingOf } from '../../etcd/settings.ts';
 import { advice } from '../../lib/advice.ts';
 import { amount } from '../../lib/format.ts';
 import { listed, nameList } from '../../lib/listed.ts';
+import { absentMembers } from '../../repair/restore/plan.ts';
 import { type Restore, restoreSteps } from '../../repair/restore/restore-steps.ts';
 import { anyHasMark, marksOf, type Site } from '../../repair/restore/survey.ts';
 import type { Step } from '../../repair/step.ts';
@@ -93,7 +94,8 @@ function newerData({
       ];
 }
 
-function memberWarnings({ backup: { summary }, survey, plan }: Restore): string[] {
+function memberWarnings({ backup, survey, plan }: Restore): string[] {
+  const { summary } = backup;
   const { sites, unreachable } = survey;
   const quotaOf = ({ host }: Site): number =>
     Number(settingOf(host.member.invocation, 'quota-backend-bytes')) || defaultQuotaBytes;
@@ -102,7 +104,9 @@ function memberWarnings({ backup: { summary }, survey, plan }: Restore): string[
   );
   const learners = sites.filter(({ status }) => status?.isLearner);
   const leftOut = [
-    ...unreachable.map(({ host }) => host),
+    ...(unreachable.length > 0
+      ? unreachable.map(({ host }) => host)
+      : absentMembers(backup, survey)),
     ...sites
       .map(({ name }) => name)
       .filter((name) => !plan.members.some((each) => each.name === name)),

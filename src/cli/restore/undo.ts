@@ -12,7 +12,7 @@ import {
   requireReach,
   type Survey,
 } from '../../repair/restore/survey.ts';
-import { restoredIn, startedBy, undoSteps } from '../../repair/restore/undo-steps.ts';
+import { isUndone, restoredIn, startedBy, undoSteps } from '../../repair/restore/undo-steps.ts';
 import { scriptOf } from '../../repair/script.ts';
 import { commandLine } from '../command-line.ts';
 import { performRepair } from '../repair.ts';
@@ -34,7 +34,8 @@ export async function undoRestore(
       `The members of ${flags.on} know of no restore by \`--on\`, so there is nothing to undo.`,
     );
   const which = `the restore of ${plan.backup.path} that began at ${plan.startedAt}`;
-  if (anyHasMark(survey, plan, 'undone')) return void say(`Nothing to do: ${which} is undone.`);
+  if (isUndone(plan, survey))
+    return void say(`Nothing to do: ${which} is undone.`, ...earlierData(survey));
   const steps = undoSteps(plan, survey, accessOf(flags, dirname(plan.backup.path)));
   const effects = await effectsOf(plan, survey);
   if (flags.script) return void print(scriptOf([`Undoes ${which}.`, ...effects], steps));
@@ -64,6 +65,20 @@ export async function undoRestore(
   return exitCode;
 }
 
+/** Only the latest restore can be undone. */
+function earlierData(survey: Survey): string[] {
+  const lines = plansIn(survey).map((plan) => {
+    const { old } = suffixes(plan);
+    const sites = survey.sites.filter(({ entries }) => entries.includes(`member.${old}`));
+    const kept = asideText('old', sites, old);
+    return (
+      kept &&
+      `An earlier restore began at ${plan.startedAt}. ${kept} If it could save a backup, that is in ${dirname(plan.backup.path)}/before-restore.`
+    );
+  });
+  return [...new Set(lines)].filter(Boolean);
+}
+
 async function effectsOf(plan: Plan, survey: Survey): Promise<string[]> {
   if (!anyHasMark(survey, plan, 'aside'))
     return ['It has not replaced any data, so no write is dropped.'];
@@ -74,7 +89,9 @@ async function effectsOf(plan: Plan, survey: Survey): Promise<string[]> {
     droppedText(await changesSince(plan, restored)),
     'The revision goes back: restart every client that watches.',
     ...(stopped.length > 0
-      ? [`Without old data, these members stay stopped: ${nameList(stopped)}.`]
+      ? [
+          `These members stay stopped, because they did not run on old data when the restore began: ${nameList(stopped)}.`,
+        ]
       : []),
   ];
 }

@@ -4,9 +4,8 @@ import type { MemberDescription } from '../../cluster/external/describe/descript
 import type { MemberInfo } from '../../etcd/admin-answers.ts';
 import { flagsIn } from '../../etcd/flags.ts';
 import { isShared } from '../../etcd/initial-cluster.ts';
-import { isSwitchedOn } from '../../etcd/is-switched-on.ts';
-import { dataFolderOf, nameIn, settingOf, wordsOf } from '../../etcd/settings.ts';
-import { DrillError } from '../../lib/errors.ts';
+import { dataFolderOf, nameIn, wordsOf } from '../../etcd/settings.ts';
+import { requireFit } from '../require-fit.ts';
 
 /** How to start a member once, so that it joins. etcd ignores what differs from its own settings as soon as it has data. */
 export interface JoinSettings {
@@ -28,7 +27,7 @@ export function joinSettingsOf(
   member: MemberDescription,
   others: readonly MemberInfo[],
 ): JoinSettings {
-  requireFit(member);
+  requireFit(member, ['name', 'initial-advertise-peer-urls']);
   const { name, peerUrls, program, invocation } = member;
   const peers = [
     ...others.flatMap((each) => {
@@ -67,22 +66,4 @@ function flagsOf({ invocation, program }: MemberDescription): string[] {
     if (name === undefined || isBootstrap(name)) return [];
     return value === undefined ? `--${name}` : `--${name}=${value}`;
   });
-}
-
-function requireFit({ name, invocation, peerUrls, dataFolder }: MemberDescription): void {
-  if (isSwitchedOn(settingOf(invocation, 'force-new-cluster')))
-    throw new DrillError(
-      `${name} has \`--force-new-cluster\`, with which it would leave the cluster at its next start. Remove that setting.`,
-    );
-  const needed = [
-    'name',
-    'initial-advertise-peer-urls',
-    ...(invocation.isGuess ? ['data-dir'] : []),
-  ];
-  const unknown = needed.find((setting) => !settingOf(invocation, setting));
-  const isUnexpanded = !invocation.isLiteral && /[$`]/.test([name, dataFolder, ...peerUrls].join());
-  if (unknown === undefined && !isUnexpanded) return;
-  throw new DrillError(
-    `drill cannot tell ${unknown ? `the \`--${unknown}\`` : 'the name, folder and peer URL'} with which ${name} starts. Set that in its unit, manifest or container, and not in a script.`,
-  );
 }

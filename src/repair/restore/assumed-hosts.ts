@@ -49,7 +49,11 @@ export function assumedSite({ name, peerUrls, host }: Server, { unit, dataFolder
           `[ "$(valuesOf ^path | grep -cxF ${quoted(dataFolder)})" = 1 ] && ! echo "$words" | grep -q subPath ||`,
           `  ${refuse(`The hostPath of etcd on ${host} is not ${dataFolder}. Restore with --on or --member.`)}`,
         ]
-      : []),
+      : [
+          `user=$(systemctl show -p User ${quoted(unit)} | sed -n 's/^User=//p')`,
+          `[ -z "$user" ] || [ "$(id -u "$user")" = "$(stat -Lc %u ${quoted(dataFolder)})" ] ||`,
+          `  ${refuse(`${dataFolder} on ${host} does not belong to the user of ${unit}. Change its owner.`)}`,
+        ]),
     `! valuesOf '(wal.dir|force.new.cluster)' | grep -qvx false ||`,
     `  ${refuse(`etcd on ${host} has --wal-dir or --force-new-cluster. Restore with --on or --member.`)}`,
   ]);

@@ -8,6 +8,7 @@ import { DrillError } from '../../lib/errors.ts';
 import { listed } from '../../lib/listed.ts';
 import { checkFolders, hasSeparateLog } from '../data-folder.ts';
 import type { Host } from '../hosts/host.ts';
+import { refuse } from '../shell.ts';
 import { type Command, command, runCommand } from '../step.ts';
 import type { Plan } from './state.ts';
 import { hasMark, type Site } from './survey.ts';
@@ -17,7 +18,7 @@ const logMebibytes = 125;
 
 /** The commands that fail if a restore on this host would. They change nothing. */
 export function checksOf(site: Site, { sizeBytes }: SnapshotSummary, unfinished?: Plan): Command[] {
-  const { member, files, checks } = site.host;
+  const { member, files } = site.host;
   // The copy of the backup, and the database that is made from it.
   const needed = Math.ceil((2 * sizeBytes) / 2 ** 20) + logMebibytes;
   const space = [
@@ -25,7 +26,18 @@ export function checksOf(site: Site, { sizeBytes }: SnapshotSummary, unfinished?
     ...(hasSeparateLog(member) ? requireSpace(member.logFolder, logMebibytes) : []),
   ];
   const isStaged = unfinished !== undefined && hasMark(site, unfinished, 'staged');
-  return [...checks, command(files, [...checkFolders(member), ...(isStaged ? [] : space)])];
+  return [...startChecksOf(site.host), ...(isStaged ? [] : [command(files, space)])];
+}
+
+/** The commands that fail if the data of a member could not be moved, or if it would not start again. */
+export function startChecksOf({ member, files, checks }: Host): Command[] {
+  // Those of a container may be in its image.
+  const certificates = member.runner.kind === 'container' ? [] : new Set(Object.values(member.tls));
+  const lines = [...certificates].map(
+    (path) =>
+      `[ -e ${quoted(path)} ] || ${refuse(`${path} is missing, so etcd would not start. Bring that file back.`)}`,
+  );
+  return [...checks, command(files, [...checkFolders(member), ...lines])];
 }
 
 /** What a killed restore has left is removed before the next one writes, so it counts as free. */

@@ -8,7 +8,7 @@ import { amount, count } from '../../lib/format.ts';
 import type { Step, StepResult } from '../step.ts';
 import { type Access, startsWithinMs, targetOf } from './shared-steps.ts';
 import type { Plan } from './state.ts';
-import type { Site } from './survey.ts';
+import { hasMark, type Site } from './survey.ts';
 
 interface Compared {
   readonly plan: Plan;
@@ -58,13 +58,22 @@ async function compare(members: readonly Site[], restore: Compared): Promise<Ste
   );
   if (first === undefined) throw new Error('A restore has no members');
   try {
-    const { keys, alarms, notAsked } = await compareRestored(backup, [first, ...others], plan.bump);
+    const { keys, alarms, notAsked, goneKeys, changedKeys } = await compareRestored(
+      backup,
+      [first, ...others],
+      plan.bump,
+    );
     const where = notAsked.length === 0 ? 'every member' : amount(members.length, 'member');
     const summary = `${count(keys)} of ${amount(backup.summary.keys, 'key')} match on ${where}`;
     const warnings = [...new Set(alarms.map(({ alarm }) => alarm))].map(
       (alarm) =>
         `The alarm ${alarm} of the backup is active, so the cluster refuses writes. ${advice`diagnose --on ${access.file ?? ''}`} says how to clear it.`,
     );
+    const wasPlaced = members.every((site) => hasMark(site, plan, 'placed'));
+    if (wasPlaced && goneKeys + changedKeys > 0)
+      warnings.push(
+        `The data was restored at ${plan.startedAt}, and clients have since deleted ${count(goneKeys)} and changed ${count(changedKeys)} of its keys. To restore them, too, run the command once more.`,
+      );
     return { verdict: { ...check, status: 'held', summary, counts: { keys } }, warnings };
   } catch (error) {
     if (!(error instanceof DrillError)) throw error;

@@ -2,20 +2,29 @@ import { randomUUID } from 'node:crypto';
 import { chooseBump } from '../../backup/restore/choose-bump.ts';
 import { restoredRevision } from '../../backup/restore/restored-revision.ts';
 import { membersOf, type VerifiedBackup } from '../../backup/take/verify-backup.ts';
-import { isSwitchedOn } from '../../etcd/is-switched-on.ts';
 import { canBump } from '../../etcd/restore-tool.ts';
-import { settingOf } from '../../etcd/settings.ts';
 import { quorum } from '../../facts/quorum.ts';
 import { DrillError } from '../../lib/errors.ts';
 import { listed } from '../../lib/listed.ts';
+import { requireFit } from '../require-fit.ts';
 import type { Plan } from './state.ts';
-import { anyHasMark, hasMark, membersIn, plansIn, type Site, type Survey } from './survey.ts';
+import {
+  anyHasMark,
+  hasMark,
+  membersIn,
+  plansIn,
+  type Site,
+  type Survey,
+  withNewestData,
+} from './survey.ts';
 
 export interface Wishes {
   /** 0 keeps the revision of the backup. By default, the plan chooses a value. */
   readonly bump: number | undefined;
   /** Accept a backup of members at other addresses. */
   readonly newAddresses: boolean;
+  /** The user says that members which drill cannot stop are stopped. */
+  readonly oldClusterStopped: boolean;
 }
 
 /** The latest restore, unless it has ended. Throws a `DrillError` while it is being undone. */
@@ -40,11 +49,13 @@ export function planRestore(
 ): Plan {
   const { summary, manifest } = backup;
   const { sites } = survey;
-  for (const site of sites) refuseForced(site);
+  for (const { host } of sites) requireFit(host.member);
   const unfinished = unfinishedIn(survey);
   if (unfinished?.backup.sha256 === summary.sha256) return requireResumable(unfinished, survey);
   if (unfinished) refuseHalfPlaced(unfinished, survey);
-  if (!wishes.newAddresses) refuseForeign(backup, sites);
+  if (!wishes.newAddresses) refuseForeign(backup, survey);
+  if (!wishes.oldClusterStopped) refuseAbsent(backup, survey);
+  const newest = withNewestData(sites);
   const bump = bumpFor(backup, survey, versions, wishes.bump);
   const namesOf = (has: (site: Site) => unknown): string[] =>
     sites.filter(has).map(({ name }) => name);
@@ -57,18 +68,12 @@ export function planRestore(
     revision: restoredRevision(summary, bump),
     members: sites.map(({ name, host }) => ({ name, peerUrls: [...host.member.peerUrls] })),
     old: {
-      clusterId: sites.find(({ status }) => status?.leader)?.status?.clusterId,
+      clusterId: newest[0]?.status?.clusterId,
       withData: namesOf(({ entries }) => entries.includes('member')),
-      withLeader: namesOf(({ status }) => status?.leader),
+      running: namesOf(({ host }) => host.member.isRunning),
+      withLeader: namesOf((site) => newest.includes(site) && site.status?.leader),
     },
   };
-}
-
-function refuseForced({ name, host }: Site): void {
-  if (isSwitchedOn(settingOf(host.member.invocation, 'force-new-cluster')))
-    throw new DrillError(
-      `${name} starts with \`--force-new-cluster\`, so it would drop the other members of the restored cluster. Remove that setting first.`,
-    );
 }
 
 function requireResumable(plan: Plan, survey: Survey): Plan {
@@ -96,13 +101,48 @@ function refuseHalfPlaced(plan: Plan, survey: Survey): void {
 }
 
 /** The id of a cluster changes with each restore, but its addresses stay. */
-function refuseForeign(backup: VerifiedBackup, sites: readonly Site[]): void {
+function refuseForeign(backup: VerifiedBackup, { sites, listed: members }: Survey): void {
   const former = membersOf(backup).flatMap(({ peerUrls }) => peerUrls);
   const now = sites.flatMap(({ host }) => host.member.peerUrls);
   if (!former.some((url) => now.includes(url)))
     throw new DrillError(
       `${backup.summary.path} is a backup of the members at ${listed(former)}, but this cluster is at ${listed(now)}. To restore it here anyway, run again with \`--new-addresses\`.`,
     );
+  // A setting that is stale since `etcdctl member update` shows only once the member has no data.
+  const known = [...former, ...members.flatMap(({ peerUrls }) => peerUrls)];
+  const moved = sites.find(({ host }) => !host.member.peerUrls.some((url) => known.includes(url)));
+  if (moved)
+    throw new DrillError(
+      `By its settings, ${moved.name} is at ${moved.host.member.peerUrls.join(',')}, where the backup has no member. Correct its \`--initial-advertise-peer-urls\`. If it has moved or joined since, run again with \`--new-addresses\`.`,
+    );
+}
+
+function refuseAbsent(backup: VerifiedBackup, survey: Survey): void {
+  const absent = absentMembers(backup, survey);
+  if (absent.length > 0)
+    throw new DrillError(
+      `The cluster also has ${listed(absent)}, which the cluster file lacks. Add every member to the file. If you are sure that the others are stopped or removed, run again with \`--old-cluster-stopped\`.`,
+    );
+}
+
+/** The names of the old members that drill does not reach. Unless the cluster is intact, those in its backup count, too. */
+export function absentMembers(
+  backup: VerifiedBackup,
+  { sites, listed: members }: Survey,
+): string[] {
+  const isSite = ({ name, peerUrls }: Plan['members'][number]): boolean =>
+    sites.some(
+      ({ host: { member } }) =>
+        member.name === name || member.peerUrls.some((url) => peerUrls.includes(url)),
+    );
+  const [{ status } = {}] = withNewestData(sites);
+  const isIntact =
+    members.length > 0 &&
+    status?.leader !== undefined &&
+    status.revision >= backup.summary.revision;
+  const former = membersOf(backup);
+  const all = [...members, ...(!isIntact && former.some(isSite) ? former : [])];
+  return [...new Set(all.filter((each) => each.name && !isSite(each)).map(({ name }) => name))];
 }
 
 function bumpFor(

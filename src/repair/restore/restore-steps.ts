@@ -16,6 +16,7 @@ import { compareStep } from './compare-step.ts';
 import {
   type Access,
   awaitMembers,
+  awaitRunning,
   controlPlaneSteps,
   inFolder,
   saveStep,
@@ -90,6 +91,11 @@ function staging(site: Site, { plan, backup: { summary }, version }: Restore): C
     `[ ! -e ${state}/finished ] && [ ! -e ${state}/undoing ] ||`,
     `  ${refuse('This restore has ended. For another one, print a new script.')}`,
     removeAttempts,
+    // What an abandoned restore has prepared is only a copy of its backup.
+    'for copy in member.restored-*; do',
+    `  id=\${copy#member.restored-}; [ "$id" != ${plan.id} ] || continue`,
+    `  rm -rf "restore-$id/staged" "$copy"${hasSeparateLog(member) ? ' "${logs}restored-$id"' : ''}`,
+    'done',
     `mkdir -p -m 700 ${state} ${attempt}`,
     `printf %s ${quoted(JSON.stringify(plan))} >${attempt}/plan.json`,
     `sync ${attempt}/plan.json`,
@@ -172,8 +178,8 @@ function startStep(members: readonly Site[], { plan, backup, access }: Restore):
     title: `Start ${nameList(members)}, from revision ${plan.revision}`,
     effect: `${nameList(members)} started from the backup`,
     commands: members.map(({ host }) => [host.start]),
-    // In a script, the comparison waits.
-    client: { perform, script: [] },
+    // Otherwise the comparison waits.
+    client: { perform, script: access.file ? [] : awaitRunning(members) },
     isOutage: true,
   };
 }

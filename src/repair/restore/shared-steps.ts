@@ -1,7 +1,9 @@
+import { takeBackup } from '../../backup/take/take-backup.ts';
 import { takeFromAny } from '../../backup/take/take-from-any.ts';
 import { targetNow } from '../../cluster/external/target-now.ts';
 import { awaitServing } from '../../etcd/await-serving.ts';
 import { type EtcdTarget, openClient } from '../../etcd/client.ts';
+import { EtcdError } from '../../etcd/error.ts';
 import { type Answer, askStatus, isAnswer } from '../../etcd/locate-member.ts';
 import { advice, quoted } from '../../lib/advice.ts';
 import { allSettled } from '../../lib/all-settled.ts';
@@ -11,8 +13,9 @@ import { nameList } from '../../lib/listed.ts';
 import { privateFolder } from '../../lib/private-folder.ts';
 import { isTimeout } from '../../lib/wait.ts';
 import { enterFolder } from '../data-folder.ts';
+import { refuse } from '../shell.ts';
 import { type Command, command, type Step } from '../step.ts';
-import type { Site } from './survey.ts';
+import { type Site, withNewestData } from './survey.ts';
 
 // What a restore and its undo have in common.
 
@@ -47,7 +50,8 @@ export function saveStep(
     try {
       return { detail: fromHere(await save(answers, saveTo, signal)) };
     } catch (error) {
-      if (!(error instanceof DrillError) || signal.aborted) throw error;
+      if (!(error instanceof DrillError || error instanceof EtcdError) || signal.aborted)
+        throw error;
       // A cluster that needs a restore often serves no good snapshot.
       return { detail: 'not possible, but its files are kept', warnings: [messageOf(error)] };
     }
@@ -67,16 +71,14 @@ export function saveStep(
 
 async function save(answers: readonly Answer[], to: string, signal: AbortSignal): Promise<string> {
   await using opened = new AsyncDisposableStack();
-  const led = answers.filter(({ status }) => status.leader !== undefined);
-  const clients = (led.length > 0 ? led : answers).map(({ target }) =>
-    opened.use(openClient(target)),
-  );
+  const newest = withNewestData(answers);
+  const clients = newest.map(({ target }) => opened.use(openClient(target)));
   const request = { folder: privateFolder(to), now: () => new Date(), signal };
+  const [source] = clients;
+  if (source && newest[0]?.status.leader === undefined)
+    return (await takeBackup({ ...request, source, known: undefined })).path;
   // The error has the same reasons.
-  const { path } = await takeFromAny(clients, request, () => undefined, {
-    isSurvivor: led.length === 0,
-  });
-  return path;
+  return (await takeFromAny(clients, request, () => undefined)).path;
 }
 
 /** API servers first: without etcd they take long to end. */
@@ -117,6 +119,21 @@ export function controlPlaneSteps(sites: readonly Site[], serving: readonly Site
     .filter(({ commands }) => commands.length > 0)
     .map((step) => ({ ...step, isOutage: true }));
 }
+
+/** For a script that cannot ask the members: waits until each has had its database open for five seconds. */
+export const awaitRunning = (sites: readonly Site[]): string[] =>
+  sites.map(({ name, host: { files, member } }) => {
+    const lines = [
+      `db=${quoted(`${member.dataFolder}/member/snap/db`)} held=0`,
+      'for second in $(seq 120); do',
+      '  sleep 1',
+      '  if flock -n "$db" true; then held=0; else held=$((held + 1)); fi',
+      '  [ $held -lt 5 ] || exit 0',
+      'done',
+      refuse(`${name} does not keep running. Read its log.`),
+    ];
+    return files.print({ script: lines.join('\n') });
+  });
 
 /** Where a member that was just started is now. */
 export async function targetOf({ name, place }: Site): Promise<EtcdTarget> {

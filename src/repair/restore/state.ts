@@ -21,7 +21,12 @@ const planSchema = z.object({
   revision: z.int(),
   members: z.array(z.object({ name: z.string(), peerUrls: names })),
   /** The cluster that it replaces. */
-  old: z.object({ clusterId: z.string().optional(), withData: names, withLeader: names }),
+  old: z.object({
+    clusterId: z.string().optional(),
+    withData: names,
+    running: names.default([]),
+    withLeader: names,
+  }),
 });
 
 /** What every host must agree on. */

@@ -7,7 +7,6 @@ import { openAdmin } from '../../etcd/admin.ts';
 import { type EtcdTarget, openClient } from '../../etcd/client.ts';
 import { EtcdError } from '../../etcd/error.ts';
 import { answersWithinMs, askStatus, isAnswer } from '../../etcd/locate-member.ts';
-import { settingOf } from '../../etcd/settings.ts';
 import { quorum } from '../../facts/quorum.ts';
 import { allSettled } from '../../lib/all-settled.ts';
 import { DrillError } from '../../lib/errors.ts';
@@ -34,7 +33,7 @@ export interface Survey {
     readonly reason: string;
     readonly answers: boolean;
   }[];
-  /** The member list, if any member answers. */
+  /** What the members that answer have in their member lists, with repeats. */
   readonly listed: readonly MemberInfo[];
 }
 
@@ -53,11 +52,14 @@ export async function surveyCluster(
     throw new DrillError(
       `Two members of the cluster file have the name ${twice.name}. Name each member once, and check its \`--name\`.`,
     );
-  const answering = sites.find(({ status }) => status && !status.isLearner)?.place;
+  // A member that has started alone on an empty disk lists only itself.
+  const lists = await Promise.all(
+    sites.flatMap(({ place, status }) => (place && status ? memberList(place.target) : [])),
+  );
   return {
     sites,
     unreachable: found.filter((each) => 'reason' in each),
-    listed: answering ? await memberList(answering.target) : [],
+    listed: lists.flat(),
   };
 }
 
@@ -71,9 +73,12 @@ async function visit(
   );
   try {
     const host = await openHost(place, opened, announce);
-    refuseGuess(host);
     const state = await readState(host);
     const status = await asking;
+    if (status && place.host !== undefined && !host.member.isRunning)
+      throw new DrillError(
+        `etcd answers at ${place.target.address}, but ${runsAs(host.member)} does not run. If somebody has started it by hand, back it up and stop it.`,
+      );
     // Docker may have given the address of a stopped container to another member.
     return {
       name: host.member.name,
@@ -88,13 +93,6 @@ async function visit(
   }
 }
 
-function refuseGuess({ member }: Host): void {
-  if (member.invocation.isGuess && !settingOf(member.invocation, 'data-dir'))
-    throw new DrillError(
-      `A script starts etcd in ${runsAs(member)}, so drill cannot tell where its data is. Start it, so that drill can read its process, or restore with \`--member\`.`,
-    );
-}
-
 async function memberList(target: EtcdTarget): Promise<MemberInfo[]> {
   await using client = openClient(target);
   return await openAdmin(client)
@@ -106,7 +104,7 @@ async function memberList(target: EtcdTarget): Promise<MemberInfo[]> {
 }
 
 /** Old and new members must never run together, so drill must be able to stop each one. */
-export function requireReach({ sites, unreachable, listed: members }: Survey, isStopped: boolean) {
+export function requireReach({ sites, unreachable }: Survey, isStopped: boolean) {
   const running = unreachable.find(({ answers }) => answers);
   if (running)
     throw new DrillError(
@@ -119,16 +117,26 @@ export function requireReach({ sites, unreachable, listed: members }: Survey, is
     throw new DrillError(
       `drill reaches only ${sites.length} of ${all} hosts, which is no majority. ${reason} If ${hosts} will not come back, name the hosts of the new cluster in another cluster file. Without SSH, use \`--script\`.`,
     );
-  if (isStopped) return;
-  if (reason !== undefined)
+  if (reason !== undefined && !isStopped)
     throw new DrillError(
       `drill cannot reach ${hosts}, so etcd may still run there. ${reason} If you are sure that it is stopped, run again with \`--old-cluster-stopped\`: drill then goes on without ${hosts}.`,
     );
-  const others = members.filter(({ name }) => name && !sites.some((site) => site.name === name));
-  if (others.length > 0)
-    throw new DrillError(
-      `The cluster also has ${listed(others.map(({ name }) => name))}, which the cluster file lacks. Add every member to the file. If you are sure that the others are stopped, run again with \`--old-cluster-stopped\`.`,
-    );
+}
+
+/**
+ * The members that answer with the newest data, the newest first: those that share its leader, or it alone. Having a
+ * leader says little, because members on empty disks elect one.
+ */
+export function withNewestData<T extends { readonly status?: MemberStatus | undefined }>(
+  members: readonly T[],
+): T[] {
+  const sorted = members
+    .filter(({ status }) => status)
+    .toSorted((a, b) => (b.status?.revision ?? 0) - (a.status?.revision ?? 0));
+  const leader = sorted[0]?.status?.leader;
+  return leader === undefined
+    ? sorted.slice(0, 1)
+    : sorted.filter(({ status }) => status?.leader === leader);
 }
 
 /** Every restore that a host knows of, the latest first. */

@@ -4,10 +4,13 @@ import { DrillError } from '../../lib/errors.ts';
 import { nameList } from '../../lib/listed.ts';
 import type { Verdict } from '../../record/verdict.ts';
 import { hasSeparateLog, moveData } from '../data-folder.ts';
+import { refuse } from '../shell.ts';
 import type { Command, Step } from '../step.ts';
+import { startChecksOf } from './check-hosts.ts';
 import {
   type Access,
   awaitMembers,
+  awaitRunning,
   controlPlaneSteps,
   inFolder,
   saveStep,
@@ -21,7 +24,7 @@ const startsWithinMs = 300_000;
 
 /** The steps that are left to bring back the data from before a restore. Throws a `DrillError` if that is gone. */
 export function undoSteps(plan: Plan, survey: Survey, access: Access): Step[] {
-  const known = survey.sites.filter((site) => marksOf(site, plan));
+  const known = survey.sites.filter((site) => marksOf(site, plan) && !hasRejoined(site, plan));
   for (const site of known) requireOldData(site, plan);
   const isPlaced = anyHasMark(survey, plan, 'aside');
   const started = startedBy(plan, survey);
@@ -46,12 +49,13 @@ export function undoSteps(plan: Plan, survey: Survey, access: Access): Step[] {
       perform: async (signal: AbortSignal) => ({
         verdict: await judge(waited, plan, access, signal),
       }),
-      script: [],
+      script: awaitRunning(waited),
     },
     isOutage: isPlaced,
   };
   const saves = isPlaced && !anyHasMark(survey, plan, 'withdrawn');
   return [
+    { id: 'check', title: 'Check the hosts', commands: known.map((site) => checksOf(site, plan)) },
     { id: 'begin', title: 'Mark the restore as being undone', commands: marking('undoing') },
     ...(saves ? [saveStep(survey.sites, access)] : []),
     ...(isPlaced ? stopSteps(restoredIn(plan, survey)) : []),
@@ -62,30 +66,56 @@ export function undoSteps(plan: Plan, survey: Survey, access: Access): Step[] {
   ];
 }
 
+/** A host that was away during an undo still has the restored data. */
+export const isUndone = (plan: Plan, { sites }: Survey): boolean =>
+  sites.every(
+    (site) => !marksOf(site, plan) || hasMark(site, plan, 'undone') || hasRejoined(site, plan),
+  );
+
+/** It was away during the undo, and was replaced since. */
+const hasRejoined = (site: Site, plan: Plan): boolean =>
+  hasMark(site, plan, 'placed') && !hasMark(site, plan, 'undoing') && runsOldData(site, plan);
+
 /** The members that may run on restored data, also one that joined since. One that was left out may never have stopped. */
 export const restoredIn = (plan: Plan, { sites }: Survey): Site[] =>
   sites.filter((site) =>
-    marksOf(site, plan) ? !hasMark(site, plan, 'returned') : !runsOldData(site, plan),
+    marksOf(site, plan) && !hasRejoined(site, plan)
+      ? !hasMark(site, plan, 'returned')
+      : !runsOldData(site, plan),
   );
 
-/** The members that have old data. Empty ones could start a new cluster. */
+/** The members that ran on their old data. Empty ones could start a new cluster. */
 export const startedBy = (plan: Plan, survey: Survey): Site[] =>
   survey.sites.filter(
     (site) =>
       plan.old.withData.includes(site.name) &&
+      plan.old.running.includes(site.name) &&
       (marksOf(site, plan) !== undefined || !anyHasMark(survey, plan, 'aside')),
   );
 
 const runsOldData = ({ status }: Site, { old }: Plan): boolean =>
   status !== undefined && status.clusterId === old.clusterId;
 
+const hasOldDataAside = (site: Site, plan: Plan): boolean =>
+  hasMark(site, plan, 'aside') &&
+  !hasMark(site, plan, 'withdrawn') &&
+  plan.old.withData.includes(site.name);
+
+const cannotUndo =
+  'so the restore cannot be undone. Restore the backup that it saved in before-restore instead.';
+
 function requireOldData(site: Site, plan: Plan): void {
   const folder = `member.${suffixes(plan).old}`;
-  const isAside = hasMark(site, plan, 'aside') && !hasMark(site, plan, 'withdrawn');
-  if (isAside && plan.old.withData.includes(site.name) && !site.entries.includes(folder))
+  if (hasOldDataAside(site, plan) && !site.entries.includes(folder))
     throw new DrillError(
-      `The old data of ${site.name}, ${site.host.member.dataFolder}/${folder}, is gone, so the restore cannot be undone. Restore the backup that it saved in before-restore instead.`,
+      `The old data of ${site.name}, ${site.host.member.dataFolder}/${folder}, is gone, ${cannotUndo}`,
     );
+}
+
+function checksOf(site: Site, plan: Plan): Command[] {
+  const hasLog = hasOldDataAside(site, plan) && hasSeparateLog(site.host.member);
+  const log = `[ -d "\${logs}${suffixes(plan).old}" ] || ${refuse(`The old log is gone, ${cannotUndo}`)}`;
+  return [...startChecksOf(site.host), ...(hasLog ? [inFolder(site, [log])] : [])];
 }
 
 function returning(site: Site, plan: Plan): Command {
