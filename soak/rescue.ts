@@ -4,7 +4,7 @@ import { crashCluster, type Tried, tryCase } from '../test/fixtures/rescue/try-c
 import { openResults } from './results.ts';
 
 /**
- * `npm run soak:rescue [cases] [version…]`: crashes a cluster of each version in both ways, damages copies of its
+ * `npm run soak:rescue [cases] [3.5.35 3.7.5-kill …]`: crashes a cluster of each version in both ways, damages copies of its
  * folders in 25 seeded ways, and judges what `drill rescue` saves by the recorded history. Run it again to continue,
  * and to repeat the cases that failed.
  */
@@ -21,7 +21,6 @@ const latest = (): Result[] => [...new Map(results.map((each) => [each.seed, eac
 const clusters = versions.flatMap((version, row) =>
   ['kill', 'power-cut'].map((crash, column) => ({
     name: `${version}-${crash}`,
-    version,
     firstSeed: 1000 * (2 * row + column + 1),
     words: [
       '--etcd',
@@ -35,8 +34,8 @@ const clusters = versions.flatMap((version, row) =>
   })),
 );
 
-for (const { name, version, firstSeed, words } of clusters) {
-  if (stopped() || (chosen.length > 0 && !chosen.includes(version))) continue;
+for (const { name, firstSeed, words } of clusters) {
+  if (stopped() || (chosen.length > 0 && !chosen.some((each) => name.startsWith(each)))) continue;
   const crash = await crashCluster(join(folder, name), ...words);
   for (let seed = firstSeed; seed < firstSeed + Number(casesPerCrash) && !stopped(); seed += 1) {
     if (latest().some((each) => each.seed === seed && each.problems.length === 0)) continue;
