@@ -157,6 +157,11 @@ done
 for m in m1 m2 m3; do member start $m; done
 `;
 
+/** Rebuilds a backup from the files of these members, and restores it. */
+export const rescueAll = (members: string, ...flags: string[]): string => `
+drill rescue ${members.replaceAll(/\S+/g, '/members/$&/data')} --to /backups
+${restoreAll('/backups/etcd-*.db', ...flags)}`;
+
 /** Deletes everything. */
 export const startOver = `
 for m in m1 m2 m3; do member stop $m; rm -rf /members/$m/data/etcd /members/$m/wal/etcd; done

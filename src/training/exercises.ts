@@ -10,6 +10,7 @@ import { lostQuorum } from './exercises/lost-quorum.ts';
 import { membersExit } from './exercises/members-exit.ts';
 import { missingKeys } from './exercises/missing-keys.ts';
 import { missingMember } from './exercises/missing-member.ts';
+import { noMemberStarts } from './exercises/no-member-starts.ts';
 import { stuckUpgrade } from './exercises/stuck-upgrade.ts';
 import { writesRefused } from './exercises/writes-refused.ts';
 
@@ -25,6 +26,7 @@ export const exercises: Readonly<Record<string, Exercise>> = {
   'deleted-objects': deletedObjects,
   'leader-changes': leaderChanges,
   'stuck-upgrade': stuckUpgrade,
+  'no-member-starts': noMemberStarts,
   'all-members-lost': allMembersLost,
 };
 

@@ -8,6 +8,7 @@ import { copyPrograms } from '../docker/copy-programs.ts';
 import { docker } from '../docker/docker-errors.ts';
 import type { Engine } from '../docker/engine.ts';
 import { lastStartOf, volumeNames } from './member-files.ts';
+import { copyProgram, drillScript, programMounts } from './own-program.ts';
 
 /** Commands of the trainee's shell that the exercise answers. */
 export const askedCommands = [
@@ -27,7 +28,7 @@ const sourceOf = (name: string): Buffer =>
 
 /**
  * Starts the container in which trainees work: in the network of the cluster, with the files of its members, and with
- * the programs of its etcd. Nothing in it names drill or the exercise.
+ * the programs of its etcd and drill. Nothing in it names the exercise.
  */
 export async function startTraineeContainer(
   engine: Engine,
@@ -43,6 +44,13 @@ export async function startTraineeContainer(
       ),
     })),
   );
+  const volumes = infos.flatMap(({ member, info }) =>
+    info.Mounts.map(({ Name = '', Destination }) => ({
+      Type: 'volume' as const,
+      Source: Name,
+      Target: `/members/${member.name}/${volumeNames[Destination]}`,
+    })),
+  );
   return docker(engine, "start the trainee's container", async () => {
     const container = await engine.docker.createContainer({
       name: nameOf(identity, 'shell'),
@@ -56,18 +64,13 @@ export async function startTraineeContainer(
         Init: true,
         NetworkMode: nameOf(identity, 'net'),
         ExtraHosts: members.map(({ name, address }) => `${name}:${address}`),
-        Mounts: infos.flatMap(({ member, info }) =>
-          info.Mounts.map(({ Name = '', Destination }) => ({
-            Type: 'volume' as const,
-            Source: Name,
-            Target: `/members/${member.name}/${volumeNames[Destination]}`,
-          })),
-        ),
+        Mounts: [...volumes, ...programMounts(engine)],
         SecurityOpt: ['no-new-privileges'],
         CapDrop: ['ALL'],
       },
     });
     await container.putArchive(files(), { path: '/' });
+    await copyProgram(engine, container);
     const [first] = members;
     if (first)
       await copyPrograms(
@@ -124,6 +127,7 @@ function files(): Readable {
     tar.entry({ name, type: 'directory', mode: 0o755 });
   tar.entry({ name: 'root/.bashrc' }, sourceOf('bashrc'));
   tar.entry({ name: 'usr/local/bin/ask', mode: 0o755 }, sourceOf('ask'));
+  tar.entry({ name: 'usr/local/bin/drill', mode: 0o755 }, drillScript);
   tar.entry({ name: 'usr/local/sbin/etcdctl', mode: 0o755 }, sourceOf('etcdctl'));
   for (const command of askedCommands)
     tar.entry({ name: `usr/local/bin/${command}`, type: 'symlink', linkname: 'ask' });

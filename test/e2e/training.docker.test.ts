@@ -8,7 +8,7 @@ import { temporaryFolder } from '../fixtures/snapshots.ts';
 const curious =
   'env; ps aux; ls -R /root /run /members /usr/local; cat /etc/hosts /members/*/flags';
 
-test('a trainee gets a page, hints and a check, and nothing that names drill or the cause', async () => {
+test('a trainee gets a page, hints and a check, and nothing that names the run or the cause', async () => {
   using folder = temporaryFolder();
   const commands = ['member', 'hint', 'hint', 'echo שלום 🚀', 'check', curious, 'exit'];
   const { exitCode, stdout } = await drill(['train', 'missing-member', '--output', folder.path], {
@@ -27,7 +27,7 @@ test('a trainee gets a page, hints and a check, and nothing that names drill or 
   );
   const seen = shell.slice(shell.indexOf('Not fixed yet.'), shell.indexOf('FAILED'));
   expect(seen).toContain('ETCDCTL_ENDPOINTS=');
-  expect(seen).not.toMatch(/drill|docker(?!-init)|data-loss|fault/i);
+  expect(seen).not.toMatch(/\Sdrill|drill\S|docker(?!-init)|data-loss|fault/i);
   const [run] = readdirSync(folder.path);
   expect(await onEngine(run)).toEqual([]);
 });

@@ -2,7 +2,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { newObject, objectsPath, objectsRange } from '../../load/kubernetes/api.ts';
 import { isCurrent, listEverywhere } from '../../run/object-lists.ts';
 import { readKeyspace } from '../../run/read-keyspace.ts';
-import { type Exercise, restoreAll } from '../exercise.ts';
+import { type Exercise, rescueAll, restoreAll } from '../exercise.ts';
 
 const backup = '/backups/last-night.db';
 const raised = ['--bump-revision=1000000000', '--mark-compacted'];
@@ -93,11 +93,10 @@ kubectl label item coffee tried=yes
 ${restartServers}`,
     },
     {
-      title: 'Stop everything, and restore the data of the last member with a higher revision',
+      title: 'Stop everything, and restore what the members have with a higher revision',
       commands: `
 for m in m1 m2 m3; do member stop $m; done
-cp /members/m3/data/etcd/member/snap/db /backups/now.db
-${restoreAll('/backups/now.db', '--skip-hash-check', ...raised)}`,
+${rescueAll('m1 m2 m3', ...raised)}`,
     },
   ],
   wrongFixes: [

@@ -1,7 +1,7 @@
 import { flipBit } from '../../faults/disk/bit-flip.ts';
 import { exitCode } from '../../lib/errors.ts';
 import { eventually } from '../../lib/wait.ts';
-import { type Exercise, awaitedMember, replaceMember, restoreAll } from '../exercise.ts';
+import { type Exercise, awaitedMember, replaceMember, rescueAll, restoreAll } from '../exercise.ts';
 
 const key = 'prices/tea';
 
@@ -48,11 +48,10 @@ export const differentAnswers: Exercise = {
       commands: replaceMember('{wrong}'),
     },
     {
-      title: 'Stop everything, and restore the database of {good} on all members',
+      title: 'Stop everything, and restore the data of {good} and {other} on all members',
       commands: `
 for m in {wrong} {other} {good}; do member stop $m; done
-cp /members/{good}/data/etcd/member/snap/db /backups/good.db
-${restoreAll('/backups/good.db', '--skip-hash-check')}`,
+${rescueAll('{good} {other}')}`,
     },
   ],
   wrongFixes: [

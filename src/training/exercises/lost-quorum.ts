@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { dataLoss } from '../../faults/disk/data-loss.ts';
-import { type Exercise, addMembers, awaitedMember, restoreAll } from '../exercise.ts';
+import { type Exercise, addMembers, awaitedMember, rescueAll, restoreAll } from '../exercise.ts';
 
 /** After the backup. */
 const ordersForMs = 2000;
@@ -68,11 +68,10 @@ member start {survivor}
 ${addMembers('{survivor}', '{one} {two}')}`,
     },
     {
-      title: 'Restore the database of {survivor} on all members',
+      title: 'Rescue the data of {survivor}, and restore it on all members',
       commands: `
 member stop {survivor}
-cp /members/{survivor}/data/etcd/member/snap/db /backups/survivor.db
-${restoreAll('/backups/survivor.db', '--skip-hash-check')}`,
+${rescueAll('{survivor}')}`,
     },
   ],
   wrongFixes: [
