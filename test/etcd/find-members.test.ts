@@ -249,16 +249,15 @@ test('without a quorum, the way out works with certificates, and with a password
   );
 });
 
-test('copies the data of the member that has the newest, whoever was named', async () => {
+test('backs up the member that has the newest data, whoever was named', async () => {
   const lost = [3, 4, 5].map((id) => ({ id, urls: ['http://127.0.0.1:1'] }));
   const survivors = [
     { id: 1, revision: 9n },
     { id: 2, revision: 62n },
   ];
   await using cluster = await startCluster([...survivors, ...lost], { leader: 0 });
-  const credentials = { user: 'root', password: () => 'secret' };
-  await expect(findMembers([{ ...cluster.at(1), credentials }], 0)).rejects.toThrow(
-    `stop the member at ${cluster.at(2).address}, copy its`,
+  await expect(findMembers([cluster.at(1)], 0)).rejects.toThrow(
+    `--from-survivor --endpoints ${cluster.at(2).address} `,
   );
 });
 
