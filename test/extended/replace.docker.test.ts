@@ -10,8 +10,10 @@ import {
   breakableClusters,
   damage,
 } from '../fixtures/docker/breakable-cluster.ts';
+import { startComposeProject } from '../fixtures/docker/compose-project.ts';
 import { docker } from '../fixtures/docker/docker.ts';
 import { drill, startDrill } from '../fixtures/drill.ts';
+import { freePort } from '../fixtures/free-port.ts';
 import { startOtherApplication } from '../fixtures/other-application.ts';
 import { temporaryFolder } from '../fixtures/snapshots.ts';
 import { until } from '../fixtures/until.ts';
@@ -183,3 +185,30 @@ describe.for(Object.entries(breakableClusters))('on %s', ([kind, start]) => {
     });
   });
 });
+
+test.for(['3.5.16', '3.7.5'])(
+  'goes on after a failed join, with a password, a published port and a separate log, on %s',
+  async (version) => {
+    using folder = temporaryFolder();
+    await using project = await startComposeProject('replace-odd', version);
+    const options = { cwd: folder.path, env: { DRILL_PASSWORD: 'secret' } };
+    const etcdctl = (words: string) => docker(['exec', project.containerOf('etcd1'), 'etcdctl', ...words.split(' ')]);
+    for (const words of ['put a b', 'user add root:secret', 'auth enable']) await etcdctl(words);
+    const ports = [`127.0.0.1:${await freePort()}:2379`];
+    const replaceWith = async (environment: object) => {
+      const changes = join(folder.path, 'changes.json');
+      writeFileSync(changes, JSON.stringify({ services: { etcd2: { ports, environment } } }));
+      await project.compose('-f', 'compose.yaml', '-f', changes, 'up', '--no-start', '--timeout=2', 'etcd2');
+      return drill(['replace', 'etcd2', '--on', 'cluster.yaml', '--yes'], options);
+    };
+    const attached = await drill(['attach', 'compose:replace-odd', '--user', 'root', '--save', 'cluster.yaml'], options);
+    expect(attached.exitCode, attached.stderr).toBe(0);
+
+    const failed = await replaceWith({ ETCD_HEARTBEAT_INTERVAL: 'often' });
+    const repaired = await replaceWith({ ETCD_WAL_DIR: '/data/our log' });
+    expect(failed.stderr).toMatch(/etcd exited while it joined: .*often/);
+    expect([failed.exitCode, repaired.exitCode], repaired.stdout + repaired.stderr).toEqual([3, 0]);
+    expect(repaired.stdout).toContain('1 key at revision 2');
+    expect(await project.inVolume('etcd2', 'ls "/data/our log"')).toContain('.wal');
+  },
+);
