@@ -55,10 +55,11 @@ export default command({
     const others = places.filter((each) => each !== place).map(({ target }) => target);
     const standing = await readStanding(host.member, others, file);
     const steps = await replaceSteps({ place, host, standing, etcdctl: etcdctlFor(file) });
-    const plan = planOf(host, standing);
+    const plan = planOf(host, standing, others.length);
     const again = `${program()} replace ${quoted(member)} --on ${quoted(file)} --yes`;
+    if (script) requireScriptable(file);
     if (script) return print(scriptOf([...plan, scriptNeeds], steps));
-    if (!yes) return showPlan(plan, steps, again);
+    if (!yes) return await showPlan(plan, steps, again);
     say(...plan, '');
     const { exitCode, isComplete, tookMs } = await performRepair(
       {
@@ -85,6 +86,14 @@ export default command({
 const scriptNeeds =
   'It needs etcdctl where the certificates are, and ETCDCTL_PASSWORD for a user. If it is interrupted, run it again.';
 
+function requireScriptable(file: string): void {
+  const { tls, user } = parseClusterFile(file);
+  if (tls?.host !== undefined && user !== undefined)
+    throw new DrillError(
+      `The script would run etcdctl on ${tls.host}, where the certificates are, and cannot pass the password of ${user} there. Name certificates of this machine in ${file}, or use \`--yes\`.`,
+    );
+}
+
 /** It runs where the certificates are. */
 function etcdctlFor(file: string): string {
   const host = parseClusterFile(file).tls?.host;
@@ -93,9 +102,9 @@ function etcdctlFor(file: string): string {
   return host === undefined ? words : `ssh -n ${quoted(host)} $SUDO ${quoted(words)}`;
 }
 
-function planOf({ member }: Host, { entry, voters }: Standing): string[] {
+function planOf({ member }: Host, { entry, voters }: Standing, others: number): string[] {
   const { name, peerUrls } = member;
-  const { clusterId, version } = voters[0].status;
+  const { clusterId, version, revision } = voters[0].status;
   const hasMoved = entry && !entry.peerUrls.some((url) => peerUrls.includes(url));
   return [
     `Replace ${name} (${runsAs(member)}) in the cluster ${clusterId}, with the data of ${nameList(voters)}.`,
@@ -104,6 +113,11 @@ function planOf({ member }: Host, { entry, voters }: Standing): string[] {
       : [`${name} is not in the member list, so it is added at ${peerUrls.join(',')}.`]),
     ...(hasMoved
       ? [`Its peer URL changes from ${entry.peerUrls.join(',')} to ${peerUrls.join(',')}.`]
+      : []),
+    ...(voters.length === 1 && others > 1
+      ? [
+          `WARNING: ${voters[0].name} is the only voter, at revision ${revision}. If it was started without its data, do not copy it: restore the cluster.`,
+        ]
       : []),
     ...(entry?.isLearner ? [`${name} is a learner, and becomes a voter.`] : []),
     ...(version.startsWith('3.5.') && hasFlaw(version, '19557')

@@ -192,18 +192,36 @@ test.for(['3.5.16', '3.7.5'])(
     using folder = temporaryFolder();
     await using project = await startComposeProject('replace-odd', version);
     const options = { cwd: folder.path, env: { DRILL_PASSWORD: 'secret' } };
-    const etcdctl = (words: string) => docker(['exec', project.containerOf('etcd1'), 'etcdctl', ...words.split(' ')]);
+    const etcdctl = (words: string) =>
+      docker(['exec', project.containerOf('etcd1'), 'etcdctl', ...words.split(' ')]);
     for (const words of ['put a b', 'user add root:secret', 'auth enable']) await etcdctl(words);
     const ports = [`127.0.0.1:${await freePort()}:2379`];
-    const replaceWith = async (environment: object) => {
+    const replaceWith = async (environment: object, volumes: string[] = []) => {
       const changes = join(folder.path, 'changes.json');
-      writeFileSync(changes, JSON.stringify({ services: { etcd2: { ports, environment } } }));
-      await project.compose('-f', 'compose.yaml', '-f', changes, 'up', '--no-start', '--timeout=2', 'etcd2');
+      writeFileSync(
+        changes,
+        JSON.stringify({ services: { etcd2: { ports, environment, volumes } } }),
+      );
+      await project.compose(
+        '-f',
+        'compose.yaml',
+        '-f',
+        changes,
+        'up',
+        '--no-start',
+        '--timeout=2',
+        'etcd2',
+      );
       return drill(['replace', 'etcd2', '--on', 'cluster.yaml', '--yes'], options);
     };
-    const attached = await drill(['attach', 'compose:replace-odd', '--user', 'root', '--save', 'cluster.yaml'], options);
+    const attached = await drill(
+      ['attach', 'compose:replace-odd', '--user', 'root', '--save', 'cluster.yaml'],
+      options,
+    );
     expect(attached.exitCode, attached.stderr).toBe(0);
 
+    const mounted = await replaceWith({ ETCD_WAL_DIR: '/log' }, [`${folder.path}:/log`]);
+    expect(mounted.stderr).toContain('where etcd cannot create a log');
     const failed = await replaceWith({ ETCD_HEARTBEAT_INTERVAL: 'often' });
     const repaired = await replaceWith({ ETCD_WAL_DIR: '/data/our log' });
     expect(failed.stderr).toMatch(/etcd exited while it joined: .*often/);

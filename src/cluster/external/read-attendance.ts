@@ -40,11 +40,12 @@ export async function readAttendance(places: readonly Place[]): Promise<Attendan
     }),
   );
   const all = read.flatMap(({ answer }) => answer ?? []);
-  const alone = all.filter((each) => all.some((other) => isMissedBy(each, other)));
+  const silent = read.flatMap((each) => each.silent ?? []);
+  const alone = all.filter((each) => isAlone(each, all, silent));
   return {
     answers: all.filter((each) => !alone.includes(each)),
     alone,
-    silent: read.flatMap(({ silent }) => silent ?? []),
+    silent,
   };
 }
 
@@ -73,13 +74,17 @@ async function listedBy({ target }: Answer): Promise<MemberInfo[]> {
     .catch((error: unknown) => (error instanceof EtcdError ? [] : Promise.reject(error)));
 }
 
-/** One that `--force-new-cluster` has left alone has no less data, and may be the right one. */
-function isMissedBy({ listed: [self, another], status }: Attendee, other: Attendee): boolean {
-  const isListed = other.listed.some(({ peerUrls }) =>
-    peerUrls.some((url) => self?.peerUrls.includes(url)),
-  );
+/** Whether it lists only itself, while another member expects it, or waits for a quorum with its data. */
+function isAlone(
+  { listed: [self, another] }: Attendee,
+  all: readonly Attendee[],
+  silent: readonly SilentMember[],
+): boolean {
+  if (self === undefined || another !== undefined) return false;
+  const isSelf = ({ peerUrls }: MemberInfo) => peerUrls.some((url) => self.peerUrls.includes(url));
   return (
-    !another && isListed && other.listed.length > 1 && status.raftIndex < other.status.raftIndex
+    all.some(({ listed }) => listed.length > 1 && listed.some(isSelf)) ||
+    silent.some(({ machine: { value } }) => value?.hasData && !value.exit)
   );
 }
 

@@ -27,7 +27,8 @@ const loggedCauses: readonly (ExitCause & { readonly logs: RegExp })[] = [
     code: 'failed-disk',
     logs: /input\/output error|read-only file system/i,
     meaning: 'Its disk has failed, or is read-only',
-    repair: 'Repair the disk or put in a new one, and start it',
+    repair:
+      'If it needs a new disk, do not start it, but diagnose again. Otherwise repair the disk, and start it',
   },
   {
     code: 'no-permission',
@@ -83,8 +84,9 @@ export const namesCause = (line: string): boolean =>
 /** What the end of a member means. */
 export function causeOf({ hasData }: SilentMachine, exit: Exit): ExitCause {
   const logged = loggedCauses.find(({ logs }) => logs.test(exit.line ?? ''));
-  if (logged) return logged;
+  // Whatever else is wrong, a start without data may found an empty cluster.
   if (!hasData) return lostData;
+  if (logged) return logged;
   if (exit.isOutOfMemory)
     return {
       code: 'out-of-memory',

@@ -13,7 +13,7 @@ export interface Outage {
   /** How many members the file has. */
   readonly size: number;
   readonly silent: readonly SilentMember[];
-  /** They answer as a cluster of their own, with less data. */
+  /** They answer as a cluster of their own. */
   readonly alone: readonly Named[];
   readonly hasQuorum: boolean;
 }
@@ -79,7 +79,7 @@ const explainAlone = ({ name }: Named, replace: Advice): Problem => ({
   code: 'separate-cluster',
   severity: 'failure',
   member: name,
-  why: `${name} runs as a cluster of its own: it was probably started without its data`,
+  why: `${name} runs as a cluster of its own: it was probably started without its data, or with \`--force-new-cluster\``,
   remedy: `Its clients see other data, and what they write there reaches no other member. ${replace.remedy}`,
 });
 

@@ -4,9 +4,15 @@ import type { Place } from '../../cluster/external/identify-members.ts';
 import { targetNow } from '../../cluster/external/target-now.ts';
 import { connectEngine } from '../../docker/connect-engine.ts';
 import { quoted } from '../../lib/advice.ts';
-import { bytes } from '../../lib/format.ts';
 import { nameList } from '../../lib/listed.ts';
-import { checkFolders, createFolders, enterFolder, moveData } from '../data-folder.ts';
+import {
+  createFolders,
+  enterFolder,
+  hasSeparateLog,
+  isMountedIn,
+  moveData,
+} from '../data-folder.ts';
+import { spaceCheckOf, startChecksOf } from '../host-checks.ts';
 import type { Host } from '../hosts/host.ts';
 import { refuse } from '../shell.ts';
 import { type Command, command, type Step } from '../step.ts';
@@ -85,7 +91,12 @@ export async function replaceSteps(replacement: Replacement): Promise<Step[]> {
       id: 'check',
       title: `Check ${nameList(standing.voters)}, and the disk of ${name}`,
       commands: [
-        hasJoined ? host.checks : [...host.checks, checkDisk(host, witness.status.dbSizeBytes)],
+        [
+          ...startChecksOf(host),
+          ...(hasJoined
+            ? []
+            : [...checkLogFolder(host), spaceCheckOf(host, witness.status.dbSizeBytes)]),
+        ],
       ],
       client: {
         // `readStanding` has just asked them.
@@ -152,19 +163,12 @@ async function isLearnerAt(places: readonly Whereabouts[], change: Change): Prom
   return reasons.includes(undefined);
 }
 
-/** A file of the log, and the next one, which etcd allocates in advance. */
-const logBytes = 128e6;
-
-/** The old data stays on the same disk. */
-function checkDisk({ member, files }: Host, databaseBytes: number): Command {
-  const needed = databaseBytes + logBytes;
-  return command(files, [
-    ...checkFolders(member),
-    `folder=${quoted(member.dataFolder)}`,
-    'until [ -d "$folder" ]; do folder=$(dirname "$folder"); done',
-    `[ $(($(stat -fc '%a * %S' "$folder"))) -ge ${needed} ] ||`,
-    `  ${refuse(`${member.dataFolder} needs ${bytes(needed)} of free space beside the old data. Make room, or move the old data to another disk.`)}`,
-  ]);
+/** A member that joins deletes the folder of its log, and renames a new one to that. */
+function checkLogFolder({ member, files }: Host): Command[] {
+  if (!hasSeparateLog(member)) return [];
+  const why = `A disk is mounted at or in ${member.logFolder}, where etcd cannot create a log. Move the log to a subfolder of that disk, and name that with --wal-dir.`;
+  const log = `log=$(readlink -f ${quoted(member.logFolder)} || echo ${quoted(member.logFolder)})`;
+  return [command(files, [log, `! ${isMountedIn('$log')} || ${refuse(why)}`])];
 }
 
 const moveAside = ({ member, files }: Host): Command =>

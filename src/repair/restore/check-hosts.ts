@@ -2,53 +2,22 @@ import minorOf from 'semver/functions/minor.js';
 import type { SnapshotSummary } from '../../backup/snapshot/open-snapshot.ts';
 import { refuseNewer } from '../../backup/snapshot/refuse-newer.ts';
 import { restoreTool } from '../../etcd/restore-tool.ts';
-import { quoted } from '../../lib/advice.ts';
 import { allSettled } from '../../lib/all-settled.ts';
 import { DrillError } from '../../lib/errors.ts';
 import { listed } from '../../lib/listed.ts';
-import { checkFolders, hasSeparateLog } from '../data-folder.ts';
+import { spaceCheckOf, startChecksOf } from '../host-checks.ts';
 import type { Host } from '../hosts/host.ts';
-import { refuse } from '../shell.ts';
-import { type Command, command, runCommand } from '../step.ts';
+import { type Command, runCommand } from '../step.ts';
 import type { Plan } from './state.ts';
 import { hasMark, type Site } from './survey.ts';
 
-/** etcd reserves two files of 64 MB for its log. */
-const logMebibytes = 125;
-
 /** The commands that fail if a restore on this host would. They change nothing. */
 export function checksOf(site: Site, { sizeBytes }: SnapshotSummary, unfinished?: Plan): Command[] {
-  const { member, files } = site.host;
-  // The copy of the backup, and the database that is made from it.
-  const needed = Math.ceil((2 * sizeBytes) / 2 ** 20) + logMebibytes;
-  const space = [
-    ...requireSpace(member.dataFolder, needed),
-    ...(hasSeparateLog(member) ? requireSpace(member.logFolder, logMebibytes) : []),
-  ];
+  // The copy of the backup, and the database that is made from it. What a killed restore has left is removed first.
+  const space = spaceCheckOf(site.host, 2 * sizeBytes, 'restore-*/attempt-*');
   const isStaged = unfinished !== undefined && hasMark(site, unfinished, 'staged');
-  return [...startChecksOf(site.host), ...(isStaged ? [] : [command(files, space)])];
+  return [...startChecksOf(site.host), ...(isStaged ? [] : [space])];
 }
-
-/** The commands that fail if the data of a member could not be moved, or if it would not start again. */
-export function startChecksOf({ member, files, checks }: Host): Command[] {
-  // Those of a container may be in its image.
-  const certificates = member.runner.kind === 'container' ? [] : new Set(Object.values(member.tls));
-  const lines = [...certificates].map(
-    (path) =>
-      `[ -e ${quoted(path)} ] || ${refuse(`${path} is missing, so etcd would not start. Bring that file back.`)}`,
-  );
-  return [...checks, command(files, [...checkFolders(member), ...lines])];
-}
-
-/** What a killed restore has left is removed before the next one writes, so it counts as free. */
-const requireSpace = (folder: string, mebibytes: number): string[] => [
-  `folder=${quoted(folder)}`,
-  `left=$(du -cks "$folder"/restore-*/attempt-* 2>/dev/null | awk 'END { print $1 }')`,
-  'while [ ! -d "$folder" ]; do folder=$(dirname "$folder"); done',
-  `free=$(df -Pk "$folder" | awk -v left="$left" 'END { printf "%d", ($4 + left) / 1024 }')`,
-  `[ "$free" -ge ${mebibytes} ] ||`,
-  `  { echo "$folder has $free MiB free, but the restore needs ${mebibytes} MiB beside the old data. Free some space." >&2; exit 1; }`,
-];
 
 /** Checks every host, and returns the versions of the programs that restore there. Throws a `DrillError`. */
 export async function checkHosts(

@@ -6,7 +6,7 @@ import type { Verdict } from '../../record/verdict.ts';
 import { hasSeparateLog, moveData } from '../data-folder.ts';
 import { refuse } from '../shell.ts';
 import type { Command, Step } from '../step.ts';
-import { startChecksOf } from './check-hosts.ts';
+import { startChecksOf } from '../host-checks.ts';
 import {
   type Access,
   awaitMembers,

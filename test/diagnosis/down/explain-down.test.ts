@@ -59,9 +59,10 @@ test.for([
   [silent('m3', { code: 137, isOutOfMemory: true }), 'out-of-memory'],
   [stopped('m3'), 'stopped'],
   [empty('m3'), 'lost-data'],
+  [silent('m3', { code: 1, line: 'permission denied' }, false), 'lost-data'],
   [silent('m3', undefined), 'waiting'],
   [unread, 'unread'],
-] as const)('explains a member without a fatal line: %j', ([member, code]) => {
+] as const)('explains a member by its state: %j', ([member, code]) => {
   expect(explain(true, member).map((each) => each.code)).toEqual([code]);
 });
 
