@@ -114,15 +114,17 @@ describe('public index', () => {
     expect(sources.filter((path) => basename(path).startsWith('index.'))).toEqual(['src/index.ts']);
   });
 
-  test('is the only file that re-exports', () => {
+  test('is the only file that re-exports, beside the list of checks', () => {
     const barrels = sources.filter(
       (path) => path !== 'src/index.ts' && /^export .* from '/m.test(read(path)),
     );
-    expect(barrels).toEqual([]);
+    expect(barrels).toEqual(['src/assertions/scenario-checks.ts']);
   });
 
-  test('lists its exports by name', () => {
-    expect(read('src/index.ts')).not.toContain('export *');
+  test('lists its exports by name, except that list', () => {
+    expect(read('src/index.ts').match(/^export \*.*/gm)).toEqual([
+      "export * from './assertions/scenario-checks.ts';",
+    ]);
   });
 });
 
@@ -143,7 +145,7 @@ describe('files are named after what they export', () => {
       .filter((name) => name !== 'assertion' && name !== 'registry' && !name.endsWith('-checks'));
     const grouped = [...Object.keys(historyChecks), ...rehearsalAssertions.map((of) => of().name)];
     const own = assertionNames.filter((name) => !grouped.includes(name));
-    expect(own.toSorted(), 'each check is listed in src/assertions/registry.ts').toEqual(
+    expect(own.toSorted(), 'each check is listed in src/assertions/scenario-checks.ts').toEqual(
       files.toSorted(),
     );
   });

@@ -6,17 +6,13 @@ import {
   probeChecks,
 } from '../../src/assertions/registry.ts';
 import { rehearsalAssertions } from '../../src/assertions/rehearsal-checks.ts';
-import { converges } from '../../src/assertions/converges.ts';
-import { durable } from '../../src/assertions/durable.ts';
 import { code, entries, functionOf, linkTo, table } from './markdown.ts';
 import { optionsOf } from './schema.ts';
 import type { Declared } from './source.ts';
 
 /** Every check, and how a scenario calls those that it can choose. */
 export function checksPage(exported: readonly Declared[]): string[] {
-  const checks = [...chosen, converges, durable].toSorted((one, other) =>
-    one.check.localeCompare(other.check, 'en'),
-  );
+  const checks = chosen.toSorted((one, other) => one.check.localeCompare(other.check, 'en'));
   const sections = checks.flatMap(({ check, title, schema }) => {
     const own = exported.find(({ name }) => name === functionOf(check));
     if (!own) throw new Error(`src/index.ts does not export the check ${check}.`);

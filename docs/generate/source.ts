@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { type ESTree, parseSync, Visitor } from 'rolldown/utils';
 
 /** A declaration or a field, with its doc comment. */
@@ -16,16 +16,25 @@ export function publicExports(): Map<string, Declared[]> {
   const headings = index.comments.filter(({ type }) => type === 'Line');
   const groups = new Map<string, Declared[]>(headings.map(({ value }) => [value.trim(), []]));
   for (const node of index.program.body) {
-    if (node.type !== 'ExportNamedDeclaration' || node.exportKind === 'type') continue;
     const heading = headings.findLast(({ end }) => end < node.start)?.value.trim() ?? '';
-    const from = sourceOf(join('src', node.source?.value ?? ''));
-    for (const { local } of node.specifiers.filter(({ exportKind }) => exportKind !== 'type')) {
-      const name = index.textOf(local);
-      const { statement, value } = find(from, name);
-      groups.get(heading)?.push(describe(from, name, statement, value));
-    }
+    groups.get(heading)?.push(...exportedBy(index, node));
   }
   return groups;
+}
+
+function exportedBy(source: Source, node: ESTree.Node): Declared[] {
+  if (node.type !== 'ExportNamedDeclaration' && node.type !== 'ExportAllDeclaration') return [];
+  if (node.exportKind === 'type' || !node.source) return [];
+  const from = sourceOf(join(dirname(source.path), node.source.value));
+  if (node.type === 'ExportAllDeclaration')
+    return from.program.body.flatMap((each) => exportedBy(from, each));
+  return node.specifiers
+    .filter(({ exportKind }) => exportKind !== 'type')
+    .map(({ local }) => {
+      const name = source.textOf(local);
+      const { statement, value } = find(from, name);
+      return describe(from, name, statement, value);
+    });
 }
 
 /** The fields of an interface, or of a constant such as a schema. Nested fields are named `outer.inner`. */

@@ -5,48 +5,19 @@ import { DrillError } from '../lib/errors.ts';
 import { access } from './access.ts';
 import { apiServersCurrent } from './api-servers-current.ts';
 import type { Assertion } from './assertion.ts';
-import { backupsComplete } from './backups-complete.ts';
-import { capacity } from './capacity.ts';
-import { certificatesCurrent } from './certificates-current.ts';
-import { certificatesRefused } from './certificates-refused.ts';
 import { converges } from './converges.ts';
-import { corruptionFound } from './corruption-found.ts';
-import { defragmentsAlone } from './defragments-alone.ts';
 import { durable } from './durable.ts';
-import { elects } from './elects.ts';
-import { exercised } from './exercised.ts';
-import { fsyncSpared } from './fsync-spared.ts';
-import { fsyncWithin } from './fsync-within.ts';
-import { fullServiceWithin } from './full-service-within.ts';
 import { historyAssertion } from './history-checks.ts';
 import { inPlace } from './in-place.ts';
 import { informersCurrent } from './informers-current.ts';
-import { isolatedRefuses } from './isolated-refuses.ts';
-import { keepsQuorum } from './keeps-quorum.ts';
-import { loginsAccepted } from './logins-accepted.ts';
-import { membersServe } from './members-serve.ts';
-import { membersSurvive } from './members-survive.ts';
-import { noSpace } from './no-space.ts';
 import { objectsKept } from './objects-kept.ts';
-import { oldWatches } from './old-watches.ts';
-import { oneLeaderPerTerm } from './one-leader-per-term.ts';
-import { othersSpared } from './others-spared.ts';
 import { probeAvailable } from './probe-available.ts';
 import { probeCurrent } from './probe-current.ts';
 import { probeDurable } from './probe-durable.ts';
 import { probeExclusive } from './probe-exclusive.ts';
 import { probesBack } from './probes-back.ts';
-import { recoversWithin } from './recovers-within.ts';
 import { rehearsalAssertions } from './rehearsal-checks.ts';
-import { serializableAnswers } from './serializable-answers.ts';
-import { sizeWithin } from './size-within.ts';
-import { spaceReclaimed } from './space-reclaimed.ts';
-import { stableLeader } from './stable-leader.ts';
-import { survivesPowerCuts } from './survives-power-cuts.ts';
-import { survivorKeepsMore } from './survivor-keeps-more.ts';
-import { throughput } from './throughput.ts';
-import { timeoutsFit } from './timeouts-fit.ts';
-import { triggered } from './triggered.ts';
+import * as scenarioChecks from './scenario-checks.ts';
 import { gapWithin } from './write-gap-within.ts';
 
 /** What every run is judged by, whatever its drill asserts: etcd's promises to any client. */
@@ -75,39 +46,7 @@ export const probeChecks: readonly Check[] = [
 ];
 
 /** The checks that drills choose from. */
-export const chosen: readonly Check[] = [
-  backupsComplete,
-  capacity,
-  certificatesCurrent,
-  certificatesRefused,
-  corruptionFound,
-  defragmentsAlone,
-  elects,
-  exercised,
-  fsyncSpared,
-  fsyncWithin,
-  fullServiceWithin,
-  gapWithin,
-  isolatedRefuses,
-  keepsQuorum,
-  loginsAccepted,
-  membersServe,
-  membersSurvive,
-  noSpace,
-  oldWatches,
-  oneLeaderPerTerm,
-  othersSpared,
-  recoversWithin,
-  serializableAnswers,
-  sizeWithin,
-  spaceReclaimed,
-  stableLeader,
-  survivesPowerCuts,
-  survivorKeepsMore,
-  throughput,
-  timeoutsFit,
-  triggered,
-];
+export const chosen: readonly Check[] = [...Object.values(scenarioChecks), gapWithin];
 
 /** The assertions a saved run was judged by, made again; an unknown one or a wrong option is an error. */
 export const assertionsFrom = (
