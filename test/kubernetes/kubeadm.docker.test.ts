@@ -140,7 +140,9 @@ test.each([
   const manifests = await manifestsOf(host);
   await using writer = await writeObjects(cluster, cluster.names[2] ?? '');
   await damage(host, how);
+  await runOn(host, 'cp /bin/sleep /run/etcd; systemd-run --unit other-etcd /run/etcd infinity');
   await perform('replace', host, ...on, '--yes');
+  await runOn(host, 'systemctl is-active other-etcd; systemctl stop other-etcd');
   const written = await writer.stop();
   expect(written.length).toBeGreaterThan(20);
   const lists = await listed('configmaps');

@@ -86,8 +86,8 @@ function staticPod(manifest: string): HostService {
   };
 }
 
-/** Gives the manifests in a folder their names back, unless somebody has written new ones. */
-const bringBack = (folder: string): string => `for aside in ${folder}/${aside}*; do
+/** Gives the manifests in a folder their names back, unless somebody has written new ones. Takes words of the shell. */
+export const bringBack = (folder: string, file = '*'): string => `for aside in ${folder}/${aside}${file}; do
   manifest=\${aside%/*}/\${aside##*/${aside}}
   if [ -e "$manifest" ]; then rm -f "$aside"; elif [ -e "$aside" ]; then mv "$aside" "$manifest"; fi
 done`;

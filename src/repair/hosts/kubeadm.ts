@@ -1,9 +1,9 @@
 import { posix } from 'node:path';
 import type { MemberDescription, StaticPod } from '../../cluster/external/describe/description.ts';
-import { aside, findKubelet } from '../../cluster/external/host-service.ts';
+import { aside, bringBack, findKubelet } from '../../cluster/external/host-service.ts';
 import { quoted } from '../../lib/advice.ts';
 import { refuse, type Shell } from '../shell.ts';
-import { command } from '../step.ts';
+import { type Command, command } from '../step.ts';
 import { graceSeconds, type Host, toolWithinMs } from './host.ts';
 
 const controlPlane = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler'];
@@ -16,54 +16,58 @@ export function kubeadmHost(member: MemberDescription, pod: StaticPod, shell: Sh
   const folder = posix.dirname(pod.manifest);
   const etcd = [posix.basename(pod.manifest)];
   const others = controlPlane.map((name) => `${name}.yaml`);
-  const rename = (files: readonly string[], from: string, to: string): string[] => [
+  const run = (lines: readonly string[], options = patiently): Command =>
+    // The PATH of sudo may lack the folder into which containerd is unpacked.
+    command(shell, ['PATH=$PATH:/usr/local/bin', ...lines], options);
+  const hide = (files: readonly string[]): string[] => [
     `cd ${quoted(folder)}`,
-    `for file in ${files.map(quoted).join(' ')}; do [ ! -e "${from}$file" ] || mv "${from}$file" "${to}$file"; done`,
+    `for file in ${files.map(quoted).join(' ')}; do [ ! -e "$file" ] || mv "$file" "${aside}$file"; done`,
   ];
+  const show = (files: readonly string[]): string[] => [
+    `for file in ${files.map(quoted).join(' ')}; do`,
+    bringBack(quoted(folder), '"$file"'),
+    'done',
+  ];
+  const ownEtcd = etcdWith(`${member.dataFolder}/member/snap/db`);
   const mount = `type=bind,src=${member.dataFolder},dst=${member.dataFolder},options=rbind:rw`;
   return {
     member,
     files: shell,
     checks: [
-      command(shell, [
-        `for program in pgrep ctr kubectl; do command -v $program >/dev/null || { echo "$program is not installed." >&2; exit 1; }; done`,
+      run([
+        `for program in pgrep kubectl; do command -v $program >/dev/null || { echo "$program is not installed." >&2; exit 1; }; done`,
         `${findKubelet} || ${refuse('The kubelet does not run, so nothing stops or starts its pods. Start it.')}`,
-        `[ "$(${hostEtcd} | wc -l)" -le 1 ] || ${refuse('Several etcds use the network of this host, so drill cannot tell when this member has stopped. Stop the others.')}`,
       ]),
     ],
-    stop: command(
-      shell,
-      [...rename(etcd, '', aside), ...awaitEnd(['etcd'], hostEtcd, 'etcd still runs')],
-      patiently,
-    ),
+    stop: run([...hide(etcd), ...awaitEnd(['etcd'], ownEtcd, 'etcd still runs')]),
     // A kubelet remembers crashes, and would wait for up to five minutes. Its restart leaves pods running.
-    start: command(shell, [
-      ...rename(etcd, aside, ''),
-      `[ -n "$(${hostEtcd})" ] || ! systemctl -q is-active kubelet || systemctl restart kubelet`,
+    start: run([
+      ...show(etcd),
+      `[ -n "$(${ownEtcd})" ] || ! systemctl -q is-active kubelet || systemctl restart kubelet`,
     ]),
     tool: (words) =>
-      command(
-        shell,
+      run(
         [
+          `command -v ctr >/dev/null || ${refuse('drill runs the tools in the image of etcd with `ctr` of containerd, which is not installed. With another runtime, restore with `--member`.')}`,
           `set --; [ ! -d ${quoted(member.dataFolder)} ] || set -- --mount ${quoted(mount)}`,
           `${ctr} run --rm "$@" ${imageOf(pod)} "drill-$$-$(date +%s%N)" ${words.map(quoted).join(' ')} </dev/null`,
         ],
         { withinMs: toolWithinMs },
       ),
     controlPlane: {
-      stop: command(
-        shell,
-        [
-          ...rename(others, '', aside),
-          ...awaitEnd(controlPlane, hostControlPlane, 'the control plane still runs'),
-        ],
-        patiently,
-      ),
-      start: command(shell, rename(others, aside, '')),
-      ready: command(shell, awaitApiServer(folder), patiently),
+      stop: run([
+        ...hide(others),
+        ...awaitEnd(controlPlane, hostControlPlane, 'the control plane still runs'),
+      ]),
+      start: run(show(others)),
+      ready: run(awaitApiServer(folder)),
     },
   };
 }
+
+/** Prints the id of the etcd that has this database open. The host may run others, such as one for events. */
+const etcdWith = (database: string): string =>
+  `for pid in $(pgrep -x etcd); do for fd in /proc/$pid/fd/*; do [ ! $fd -ef ${quoted(database)} ] || echo $pid; done; done`;
 
 /** Without an image, drill could not read the manifest, and a script asks it. */
 const imageOf = ({ image, manifest }: StaticPod): string =>
@@ -80,13 +84,13 @@ const hostControlPlane = ofHost(`-f '^([^ ]*/)?(${controlPlane.join('|')})( |$)'
 
 /**
  * Waits until the kubelet has ended the pods of these components: until then it may start a crashed one again. It would
- * give an API server with open watches 30 s.
+ * give an API server with open watches 30 s. Without containerd, only the processes tell.
  */
 function awaitEnd(components: readonly string[], processes: string, otherwise: string): string[] {
   const filters = components.map((name) => `labels.tier==control-plane,labels.component==${name}`);
   return [
     `processes() { ${processes}; }`,
-    `sandboxes=$(${ctr} containers ls -q ${filters.join(' ')})`,
+    `sandboxes=$(${ctr} containers ls -q ${filters.join(' ')} 2>/dev/null) || sandboxes=`,
     `grace=$(($(date +%s) + ${graceSeconds}))`,
     'ended() {',
     '  [ "$(date +%s)" -le $grace ] || processes | xargs -r kill -KILL',
