@@ -71,7 +71,7 @@ export default command({
         notices: plan,
         prepared: [],
         steps,
-        ifUnfinished: `The other members keep their quorum, and no data was deleted. To go on: ${again}`,
+        ifUnfinished: `The other members keep their quorum, and no data was deleted.${host.controlPlane ? ' The control plane of this host stays stopped until the member is promoted.' : ''} To go on: ${again}`,
       },
       output,
     );

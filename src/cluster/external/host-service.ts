@@ -87,7 +87,10 @@ function staticPod(manifest: string): HostService {
 }
 
 /** Gives the manifests in a folder their names back, unless somebody has written new ones. Takes words of the shell. */
-export const bringBack = (folder: string, file = '*'): string => `for aside in ${folder}/${aside}${file}; do
+export const bringBack = (
+  folder: string,
+  file = '*',
+): string => `for aside in ${folder}/${aside}${file}; do
   manifest=\${aside%/*}/\${aside##*/${aside}}
   if [ -e "$manifest" ]; then rm -f "$aside"; elif [ -e "$aside" ]; then mv "$aside" "$manifest"; fi
 done`;

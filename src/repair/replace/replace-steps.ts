@@ -62,14 +62,14 @@ export async function replaceSteps(replacement: Replacement): Promise<Step[]> {
   const file = quoted(`${dataFolder}/${joinFile}`);
   const withFile = (script: (text: string) => string): Command[] =>
     settings.file === undefined ? [] : [command(host.files, [script(quoted(settings.file))])];
-  const { controlPlane } = host;
+  const planes = host.controlPlane ? [host.controlPlane] : [];
   // An API server remembers what it has read from the old data, which may be an empty cluster.
-  const stop = [...(controlPlane ? [controlPlane.stop] : []), joiner.stop, host.stop];
+  const stop = [...planes.map((plane) => plane.stop), joiner.stop, host.stop];
   const join: Step[] = [
     { id: 'remove', title: `Remove ${name} from the cluster`, client: removal(change) },
     {
       id: 'move',
-      title: `Stop ${name}${controlPlane ? ' and its control plane' : ''}, and move its data aside`,
+      title: `Stop ${name}${host.controlPlane ? ' and its control plane' : ''}, and move its data aside`,
       commands: [[...stop, moveAside(host)]],
     },
     { id: 'add', title: `Add ${name} as a learner`, client: addition(change) },
@@ -117,6 +117,11 @@ export async function replaceSteps(replacement: Replacement): Promise<Step[]> {
       effect: `${name} was replaced`,
       client: promotion(change),
     },
+    ...planes.map(({ start }) => ({
+      id: 'start-control-plane',
+      title: `Start the control plane on ${name}`,
+      commands: [[start]],
+    })),
     {
       id: 'verify',
       title: `Verify ${name}`,
@@ -127,10 +132,10 @@ export async function replaceSteps(replacement: Replacement): Promise<Step[]> {
         script: [`at ${asItself.endpoint} endpoint health`, 'ctl member list'],
       },
     },
-    ...[controlPlane ?? []].flat().map(({ start, ready }) => ({
-      id: 'start-control-plane',
-      title: `Start the control plane on ${name}, and wait for its API server`,
-      commands: [[start, ready]],
+    ...planes.map(({ ready }) => ({
+      id: 'api-servers',
+      title: `Wait until the API server on ${name} is ready`,
+      commands: [[ready]],
     })),
   ];
 }
