@@ -92,6 +92,10 @@ async function damage(host: string, how: keyof typeof damages): Promise<void> {
   await until(`a start on ${host}`, 180_000, async () => (await logs()) !== before || undefined);
 }
 
+/** A process of the same name, such as an etcd for events. */
+const startOtherEtcd = `cp /bin/sleep /run/etcd
+systemd-run --unit other-etcd -E ETCD_LISTEN_CLIENT_URLS=http://127.0.0.1:2479 /run/etcd infinity`;
+
 const manifestsOf = (host: string) => runOn(host, 'cd /etc/kubernetes/manifests; cksum $(ls -A)');
 
 test('two of three members lose their disks: attach finds them, and one command restores', async () => {
@@ -128,7 +132,9 @@ test('a restore over the running cluster, and its undo', async () => {
 test('the printed script restores as it is', async () => {
   await backUpAndChange();
   writeFileSync(join(folder.path, 'restore.sh'), await perform(...restore, '--script'));
-  await execa('sh', ['restore.sh'], options());
+  // `perform` returns the commands of drill without the path of this clone.
+  const env = { ...cluster.env, PATH: `${process.cwd()}:${cluster.env['PATH']}` };
+  await execa('sh', ['restore.sh'], { cwd: folder.path, env });
   expect(await listed('secrets')).toEqual(everywhere('saved'));
 });
 
@@ -140,7 +146,7 @@ test.each([
   const manifests = await manifestsOf(host);
   await using writer = await writeObjects(cluster, cluster.names[2] ?? '');
   await damage(host, how);
-  await runOn(host, 'cp /bin/sleep /run/etcd; systemd-run --unit other-etcd /run/etcd infinity');
+  await runOn(host, startOtherEtcd);
   await perform('replace', host, ...on, '--yes');
   await runOn(host, 'systemctl is-active other-etcd; systemctl stop other-etcd');
   const written = await writer.stop();
