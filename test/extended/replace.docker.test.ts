@@ -65,8 +65,8 @@ describe.for(Object.entries(breakableClusters))('on %s', ([kind, start]) => {
     expect({ lost, foreign }).toEqual({ lost: [], foreign: [] });
     expect(acknowledged).toBeGreaterThan(50);
     const listed = await withAdmin(await cluster.targetOf(name), (admin) => admin.memberList());
-    expect(listed.map((each) => [each.name, each.isLearner]).toSorted()).toEqual(
-      cluster.names.map((each) => [each, false]),
+    expect(listed.map((each) => `${each.name} ${each.isLearner}`).toSorted()).toEqual(
+      cluster.names.map((each) => `${each} false`),
     );
     expect(listed.map(({ id }) => id)).not.toContain(oldId);
     expect(await cluster.configurationOf(name)).toBe(configuration);

@@ -38,7 +38,9 @@ export async function findOnHosts(hosts: readonly string[], given: AccessFlags):
   const first = read.find((each) => 'urls' in each);
   if (first === undefined)
     throw read.find((each) => 'error' in each)?.error ?? new DrillError('`--hosts` names no host.');
-  const found = await Promise.all(read.map((each) => ('urls' in each ? each : like(first, each))));
+  const found = await Promise.all(
+    read.map(async (each) => ('urls' in each ? each : like(first, each))),
+  );
   const isSecured = found.some(({ urls }) => urls.some((url) => url.startsWith('https:')));
   const own = filesGiven(given);
   const tls = own ?? (isSecured ? { host: first.host, ...first.files } : undefined);

@@ -26,7 +26,7 @@ import { asideText, shortPlan, warningsAbout } from './short-plan.ts';
 const forgottenAfterMs = 86_400_000;
 
 /** `restore` without `--member`: restores the whole cluster, or prints the plan or the script. */
-export async function restoreOnCluster(flags: RestoreFlags): Promise<number | undefined> {
+export async function restoreOnCluster(flags: RestoreFlags): Promise<number | void> {
   const wishes = {
     bump: readBump(flags),
     newAddresses: flags['new-addresses'],
@@ -45,7 +45,7 @@ export async function restoreOnCluster(flags: RestoreFlags): Promise<number | un
   const verifying = { id: 'verify', title: `Verify ${basename(choice.path)}` };
   const backup = await prepare(verifying, () => choice.verify(), backupText);
   const script = await scriptWithoutHosts(backup, found, flags);
-  if (script) return void print(script);
+  if (script) return print(script);
   if (found instanceof DrillError) throw found;
   const versions = await prepare(
     { id: 'check', title: 'Check the hosts' },
@@ -62,7 +62,7 @@ export async function restoreOnCluster(flags: RestoreFlags): Promise<number | un
     version: versions[0] ?? '',
     access: accessOf(flags, dirname(choice.path)),
   };
-  if (flags.script) return void print(restoreScript(restore, warningsAbout(restore)));
+  if (flags.script) return print(restoreScript(restore, warningsAbout(restore)));
   if (flags.yes) return await perform(restore, done, flags);
   const next = commandLine('restore', restoreFlags, {
     ...flags,
@@ -70,7 +70,7 @@ export async function restoreOnCluster(flags: RestoreFlags): Promise<number | un
     yes: true,
   });
   say(...shortPlan(restore), 'This is only the plan. To restore, run:');
-  return void print(`  ${next}`);
+  return print(`  ${next}`);
 }
 
 /** For a folder, an unfinished restore goes on with its own file, even if there is a newer one by now. */

@@ -24,7 +24,7 @@ import { asideText, stepLines } from './short-plan.ts';
 /** `restore --undo`: brings back the data from before the latest restore, or says what that would drop. */
 export async function undoRestore(
   flags: GivenFlags & { readonly on: string },
-): Promise<number | undefined> {
+): Promise<number | void> {
   await using opened = new AsyncDisposableStack();
   const survey = await openCluster(flags.on, opened);
   requireReach(survey, flags['old-cluster-stopped']);
@@ -35,15 +35,15 @@ export async function undoRestore(
     );
   const which = `the restore of ${plan.backup.path} that began at ${plan.startedAt}`;
   if (isUndone(plan, survey))
-    return void say(`Nothing to do: ${which} is undone.`, ...earlierData(survey));
+    return say(`Nothing to do: ${which} is undone.`, ...earlierData(survey));
   const steps = undoSteps(plan, survey, accessOf(flags, dirname(plan.backup.path)));
   const effects = await effectsOf(plan, survey);
-  if (flags.script) return void print(scriptOf([`Undoes ${which}.`, ...effects], steps));
+  if (flags.script) return print(scriptOf([`Undoes ${which}.`, ...effects], steps));
   const command = commandLine('restore', restoreFlags, { ...flags, yes: true });
   say(`This undoes ${which}.`, ...effects);
   if (!flags.yes) {
     say(...stepLines(steps), 'This is only the plan. To undo the restore, run:');
-    return void print(`  ${command}`);
+    return print(`  ${command}`);
   }
   const repair = {
     name: 'restore --undo',
