@@ -23,8 +23,8 @@ test.for([
   { seed: 4, exitCode: 0 },
   // Only the log of the member that joined last.
   { seed: 27, exitCode: 2 },
-  // A lost disk and a damaged log.
-  { seed: 12, exitCode: 2 },
+  // A lost disk, and a zeroed sector in another log.
+  { seed: 279, exitCode: 2 },
 ])('case $seed ends with $exitCode', async ({ seed, exitCode }) => {
   const tried = await tryCase(crash, drawCase(seed));
   expect(tried).toMatchObject({ exitCode, problems: [] });
