@@ -116,6 +116,7 @@ export {
 } from './steps/require-majority-without-one.ts';
 export { restartMember } from './steps/restart-member.ts';
 export { restoreAlone } from './steps/restore-alone.ts';
+export { rescueData } from './steps/rescue-data.ts';
 export { advisedBump, restoreBackup } from './steps/restore-backup.ts';
 export { resumeOldWatch } from './steps/resume-old-watch.ts';
 export { asRootByCertificate } from './steps/root-by-certificate.ts';
