@@ -19,8 +19,10 @@ export interface Probe {
   /** URLs or commands. They may hold secrets, so no message or record contains them. */
   readonly requests: readonly string[];
   readonly method: string;
-  /** Services of the Compose file to ask in. Without these: this machine. */
+  /** Services of the Compose file to ask in. Without these and `host`: this machine. */
   readonly services: readonly string[];
+  /** A host to ask on, through SSH. */
+  readonly host?: string;
   /** Where commands on this machine run. */
   readonly folder: string;
   readonly everyMs: number;

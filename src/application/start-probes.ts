@@ -1,4 +1,5 @@
 import type { Client } from '../cluster/client.ts';
+import { openHostShell } from '../cluster/external/ssh.ts';
 import { formatDuration } from '../lib/duration.ts';
 import { DrillError, exitCode } from '../lib/errors.ts';
 import { sleep } from '../lib/wait.ts';
@@ -59,11 +60,15 @@ export async function startProbes(
 }
 
 function placesOf(
-  { kind, requests, services, folder }: Probe,
+  { kind, requests, services, host, folder }: Probe,
   { containers, variables }: ProbesContext,
   shells: AsyncDisposableStack,
 ): Place[] {
   const [request = ''] = requests;
+  if (host !== undefined) {
+    const { run } = shells.use(askInside(() => openHostShell(host)));
+    return [{ name: host, request, ask: run, canOverlap: false }];
+  }
   if (services.length > 0)
     return containers
       .filter(({ service }) => services.includes(service))

@@ -7,6 +7,7 @@ import { loadConfig } from '../run/config.ts';
 import { tellFaults } from '../run/run-cell.ts';
 import { runDrill } from '../run/run-drill.ts';
 import { engineOf } from '../run/start-event.ts';
+import { withApiServers } from '../run/with-api-servers.ts';
 import { withLongerElections } from '../run/with-longer-elections.ts';
 import type { Announce } from '../docker/engine.ts';
 import { machineOf } from '../docker/machine.ts';
@@ -92,7 +93,9 @@ async function runOne(
   settledCell: SettledCell,
   members?: readonly SurveyedMember[],
 ): Promise<number> {
-  const { id, cell, notices } = settledCell;
+  const { id, notices } = settledCell;
+  const external = members && (await withApiServers(settledCell.cell, members));
+  const { cell } = external ?? settledCell;
   const reporter = createReporters(flags.reporter, {
     screen,
     environment: process.env,
@@ -116,7 +119,7 @@ async function runOne(
   const { exitCode } = await runDrill({
     run: name,
     folder,
-    cell: withLongerElections(members ? { ...cell, isExternal: true } : cell, spec),
+    cell: withLongerElections(cell, spec),
     ...cluster,
     timeoutMs: timeoutMs + warmUpMs(rules?.alerts ?? []),
     operations,
@@ -138,6 +141,7 @@ async function runOne(
       ? [
           `On the cluster ${clusterName(flags.on ?? '')}: ${members.map(({ target }) => target.address).join(', ')}`,
           ...ignoredSettings(cell),
+          ...(external?.notices ?? []),
           ...notices,
         ]
       : notices,

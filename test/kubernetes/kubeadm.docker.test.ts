@@ -47,7 +47,33 @@ test.each(['kill', 'partition'])('%s passes, with the elections in the logs', as
     'one-leader-per-term': 'held',
     elects: 'held',
   });
+  const outages = run
+    .json()
+    .verdicts.filter(({ assertion }) => assertion === 'probe-available')
+    .map(({ counts }) => counts['outages']);
+  // Each API server uses the etcd on its own host.
+  expect(outages).toHaveLength(cluster.names.length);
+  expect(outages.some(Boolean)).toBe(true);
   for (const host of cluster.names) expect(run.read(`logs/${host}.log`)).toMatch(/^\{"level":/m);
+});
+
+test('a longer outage of the members names the parts that restarted', async () => {
+  await using run = await startRun(
+    [
+      'pause',
+      '--set',
+      'target=majority',
+      '--set',
+      'hold=20s',
+      '--allow-quorum-loss',
+      ...on,
+      '--yes',
+      '--without-backup',
+    ],
+    options(),
+  );
+  const { stdout } = await run.ended;
+  expect(run.json().headline, stdout).toMatch(/restarted: .*kube-controller-manager/);
 });
 
 /** The objects of a kind in the default namespace, as each API server lists them. */

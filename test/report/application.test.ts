@@ -4,7 +4,13 @@ import { probeExclusive } from '../../src/assertions/probe-exclusive.ts';
 import type { JournalEvent } from '../../src/record/journal/events.ts';
 import type { Verdict } from '../../src/record/verdict.ts';
 import { reportModel } from '../../src/report/model.ts';
-import { attempts, downBetween, probedRun, upBetween } from '../fixtures/probed-run.ts';
+import {
+  attempts,
+  downBetween,
+  observation,
+  probedRun,
+  upBetween,
+} from '../fixtures/probed-run.ts';
 import { heldVerdicts, violatedVerdict } from '../fixtures/verdicts.ts';
 
 function modelOf(events: readonly JournalEvent[], ofEtcd: readonly Verdict[], atMostOne = false) {
@@ -21,11 +27,11 @@ function modelOf(events: readonly JournalEvent[], ofEtcd: readonly Verdict[], at
 }
 
 test('the application comes first, and the figures of etcd say whose they are', () => {
-  const { headline, keyFigures } = modelOf(
-    attempts('a', () => ({})),
-    heldVerdicts,
+  const restart = observation('part-restarted', 30_000, { part: 'kube-scheduler', host: 'cp1' });
+  const { headline, keyFigures } = modelOf([...attempts('a', () => ({})), restart], heldVerdicts);
+  expect(headline).toMatch(
+    /^db: never down\. These parts of Kubernetes restarted: kube-scheduler on cp1\. .* In etcd, .*no acknowledged write was lost\./,
   );
-  expect(headline).toMatch(/^db: never down\. .* In etcd, .*no acknowledged write was lost\./);
   expect(keyFigures.slice(0, 2).map(({ label }) => label)).toEqual([
     'db: longest outage',
     'Time to elect (etcd)',

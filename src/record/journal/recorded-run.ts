@@ -234,6 +234,8 @@ const schemas = {
     /** The voters that got no requests, as text. */
     without: z.string().optional(),
   }),
+  /** A part of the control plane of Kubernetes no longer has the process that it had before the drill. */
+  'part-restarted': z.object({ part: z.string(), host: z.string() }),
   'power-cut': powerCut,
   'round-trips': z.object({ longestMs: ms }),
   /** What a random run is about to do. */

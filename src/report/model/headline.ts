@@ -32,6 +32,7 @@ export function headlineOf(facts: HeadlineFacts): string {
   const probes = probesOf(run);
   const effects = consequences(facts);
   const story = [
+    restartedParts(run),
     changesOf(facts),
     membershipOf(run),
     effects && probes.length > 0 ? `in etcd, ${effects}` : effects,
@@ -46,6 +47,15 @@ export function headlineOf(facts: HeadlineFacts): string {
   return sentences
     .flatMap((one) => (one === undefined ? [] : [sentenceCase(withFullStop(one), names)]))
     .join(' ');
+}
+
+/** The parts of a control plane that ended, which its kubelet starts again. */
+function restartedParts(run: RecordedRun): string | undefined {
+  const byHost = Map.groupBy(observed(run, 'part-restarted'), ({ host }) => host);
+  const told = [...byHost].map(
+    ([host, own]) => `${listed(own.map(({ part }) => part))} on ${host}`,
+  );
+  return told.length === 0 ? undefined : `these parts of Kubernetes restarted: ${told.join('; ')}`;
 }
 
 const mostOfApplication = 5;
