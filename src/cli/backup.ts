@@ -1,7 +1,8 @@
 import { resolve } from 'node:path';
+import { newestBackup } from '../backup/take/newest-backup.ts';
 import { removeLeftovers } from '../backup/take/part-files.ts';
 import { readRetention } from '../backup/take/read-retention.ts';
-import { rotate } from '../backup/take/rotate.ts';
+import { backupsIfAny, rotate } from '../backup/take/rotate.ts';
 import { takeFromAny } from '../backup/take/take-from-any.ts';
 import { openClient } from '../etcd/client.ts';
 import { exitCode } from '../lib/errors.ts';
@@ -40,7 +41,7 @@ export default command({
   ],
   exitCodes: {
     0: 'The backup was taken and verified',
-    1: 'A snapshot was rejected, members differ, or the backup has a flaw; no older backup was removed',
+    1: 'A snapshot was rejected, members differ, the revision went back, or the backup has a flaw; no older backup was removed',
     2: 'A survivor was backed up, but members that did not answer may have newer data; or the cluster has data of the v2 API',
     3: 'The backup could not be taken, or old ones could not be removed',
   },
@@ -55,6 +56,8 @@ export default command({
     const clients = targets.map((target) => openClient(target));
     try {
       await removeLeftovers(folder, Date.now());
+      // Read first: another job may save a later revision meanwhile.
+      const earlier = await backupsIfAny(folder);
       const now = () => new Date();
       const warn = (message: string): void => void warnings.write(`drill: ${message}\n`);
       const backup = await takeFromAny(clients, { folder, now, signal }, warn, {
@@ -70,7 +73,13 @@ export default command({
         signal.throwIfAborted();
         return rotate(folder, backup, retention, Date.now(), warn, removed);
       };
-      await reportAndRotate(backup, flags.json, rotateNow, flags.json ? print : say);
+      const previous = newestBackup(earlier, Date.now(), backup.manifest.clusterId);
+      await reportAndRotate(
+        { ...backup, previous },
+        flags.json,
+        rotateNow,
+        flags.json ? print : say,
+      );
       return missing?.isCertain ? exitCode.inconclusive : exitCode.held;
     } finally {
       for (const client of clients) await client[Symbol.asyncDispose]();

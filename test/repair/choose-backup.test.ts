@@ -63,6 +63,15 @@ test('names both backups if the newest one is damaged or truncated', async () =>
   );
 });
 
+test('names the last backup from before the cluster began anew under its id', async () => {
+  using folder = temporaryFolder();
+  backup(folder.path, 10, { revision: 7 });
+  for (const day of [11, 12]) backup(folder.path, day, { revision: 1, keys: 0 });
+  await expect(chooseBackup(folder.path, ['a'], nowMs)).rejects.toThrow(
+    new RegExp(`${nameOf(12)}, is at revision 1, but the cluster had reached 7 .* ${nameOf(10)}`),
+  );
+});
+
 test('a point in time is passed over', async () => {
   using folder = temporaryFolder();
   const newest = backup(folder.path, 10);

@@ -1,3 +1,4 @@
+import type { Taken } from '../../backup/take/manifest.ts';
 import type { Backup } from '../../backup/take/take-backup.ts';
 import { restoreAgain } from '../../etcd/stale-entries.ts';
 import { DrillError, exitCode } from '../../lib/errors.ts';
@@ -6,9 +7,15 @@ import { listed } from '../../lib/listed.ts';
 import { backupLine, comparisonLines } from './backup-lines.ts';
 import { flawsOf } from './flaws.ts';
 
+interface Reported extends Backup {
+  readonly rejected?: readonly string[];
+  /** The newest backup with this cluster's id that the folder had before. */
+  readonly previous?: Taken | undefined;
+}
+
 /** Prints the new backup even if removing old ones fails. JSON is one document, with what was removed. */
 export async function reportAndRotate(
-  backup: Backup & { readonly rejected?: readonly string[] },
+  backup: Reported,
   json: boolean,
   rotate: (removed: string[]) => Promise<unknown>,
   print: (text: string) => void,
@@ -54,8 +61,8 @@ const staleLine = (count: number): string =>
   `  WARNING: the database has ${amount(count, 'member')} that the cluster does not list. Unless that was a removal just now, etcd 3.7 counts such members for the quorum after a restart. ${restoreAgain}.`;
 
 /** Older backups stay, because one of them may be the last good copy. */
-function requireSound(backup: Backup): void {
-  const flaws = flawsOf(backup, backup.manifest);
+function requireSound(backup: Reported): void {
+  const flaws = [...wentBack(backup), ...flawsOf(backup, backup.manifest)];
   if (flaws.length > 0)
     throw new DrillError([nothingRemoved, ...flaws].join('\n  '), exitCode.violated);
   const { silentMembers, revision } = backup.manifest;
@@ -64,6 +71,14 @@ function requireSound(backup: Backup): void {
       `${nothingRemoved}\n  Before you restore it, check the disks of ${listed(silentMembers)}: \`drill rescue\` reads the data folders of all members, and saves what they have beyond revision ${revision}. If those disks are lost, restore this backup.`,
       exitCode.inconclusive,
     );
+}
+
+/** Members that start on empty disks form a cluster with the old id. A survivor may only lag. */
+function wentBack({ manifest: { revision, survivor }, previous }: Reported): string[] {
+  if (previous === undefined || survivor || previous.manifest.revision <= revision) return [];
+  return [
+    `The cluster is at revision ${revision}, but was at ${previous.manifest.revision} in ${previous.path}. If it has lost its data, restore that file. If it is another cluster with the same id, give it a folder of its own.`,
+  ];
 }
 
 const nothingRemoved = 'The backup was saved, but it needs attention. No older backup was removed.';

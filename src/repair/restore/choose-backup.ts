@@ -3,6 +3,7 @@ import { isPointInTime, isWhole } from '../../backup/take/manifest.ts';
 import { newerWithoutManifest, newestBackup } from '../../backup/take/newest-backup.ts';
 import { backupsIfAny, type KeptBackup, takenMs } from '../../backup/take/rotate.ts';
 import { type VerifiedBackup, verifyBackup } from '../../backup/take/verify-backup.ts';
+import { advice } from '../../lib/advice.ts';
 import { DrillError } from '../../lib/errors.ts';
 import { amount } from '../../lib/format.ts';
 
@@ -34,7 +35,7 @@ export async function chooseBackup(
     );
   const older = backups.filter((each) => each !== newest);
   const before = newestBackup(older, nowMs);
-  const { clusterId, keys } = newest.manifest;
+  const { clusterId, keys, revision } = newest.manifest;
   const name = basename(newest.path);
   const expected = clusterIds[0] ?? before?.manifest.clusterId ?? clusterId;
   if (![expected, ...clusterIds].includes(clusterId))
@@ -45,6 +46,15 @@ export async function chooseBackup(
     );
   if (before && keys < leastShare * before.manifest.keys)
     throw inDoubt(folder, `${name}, has only ${amount(keys, 'key')}.`, before);
+  // Members that start on empty disks have the old id, and a backup job goes on saving them.
+  const ahead = older.filter(({ manifest }) => manifest.revision > revision);
+  const lastAhead = newestBackup(ahead, nowMs, clusterId);
+  if (lastAhead)
+    throw inDoubt(
+      folder,
+      `${name}, is at revision ${revision}, but the cluster had reached ${lastAhead.manifest.revision} before, so it has lost data.`,
+      lastAhead,
+    );
   return {
     path: newest.path,
     verify: () =>
@@ -73,7 +83,7 @@ async function newerInDoubt(
     if (takenMs(backup) > nowMs)
       return `${name}, was taken in the future, according to this clock.`;
     if (!isWhole(backup.manifest))
-      return `${name}, may lack data: \`drill backup verify\` says why.`;
+      return `${name}, may lack data: ${advice`backup verify ${backup.path}`} says why.`;
   }
   const unknown = await newerWithoutManifest([folder], backups, good);
   return (
@@ -87,9 +97,7 @@ const inDoubt = (folder: string, doubt: string, other: KeptBackup | undefined): 
     [
       `The newest backup in ${folder}, ${doubt}`,
       ...(other
-        ? [
-            `The one before it is ${basename(other.path)}, with ${amount(other.manifest.keys, 'key')}.`,
-          ]
+        ? [`An earlier one is ${basename(other.path)}, with ${amount(other.manifest.keys, 'key')}.`]
         : []),
       'Name the file that you want to restore instead of the folder.',
     ].join(' '),

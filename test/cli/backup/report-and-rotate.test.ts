@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import type { Manifest } from '../../../src/backup/take/manifest.ts';
 import { flawsOf } from '../../../src/cli/backup/flaws.ts';
 import { reportAndRotate } from '../../../src/cli/backup/report-and-rotate.ts';
 import { verifiedLines } from '../../../src/cli/backup/verify.ts';
@@ -61,6 +62,23 @@ test.for([
     expect(verified.at(-1)).toContain(`FAILED: ${flaw}`);
   },
 );
+
+test('fails if the cluster is behind the backup before, unless it is a survivor', async () => {
+  const previous = { path: '/backups/old.db', manifest: { ...manifest, revision: 7 } };
+  const report = (changes: Partial<Manifest>) =>
+    reportAndRotate(
+      { ...backup, manifest: { ...manifest, ...changes }, previous },
+      false,
+      () => Promise.resolve([]),
+      () => undefined,
+    );
+  await expect(report({ revision: 1 })).rejects.toMatchObject({
+    code: exitCode.violated,
+    message: expect.stringContaining('is at revision 1, but was at 7 in /backups/old.db'),
+  });
+  await expect(report({ revision: 7 })).resolves.toBeUndefined();
+  await expect(report({ revision: 6, survivor: true })).resolves.toBeUndefined();
+});
 
 test('a downgrade to 3.5 is no flaw', () => {
   expect(flawsOf({ downgradeTo: '3.5.0' }, manifest)).toEqual([]);
