@@ -1,5 +1,5 @@
 import type { VerifiedBackup } from '../take/verify-backup.ts';
-import { DrillError, exitCode } from '../../lib/errors.ts';
+import { DrillError, exitCode, ifForUser, messageOf } from '../../lib/errors.ts';
 import { listed } from '../../lib/listed.ts';
 import { openAdmin } from '../../etcd/admin.ts';
 import type { MemberInfo, MemberStatus } from '../../etcd/admin-answers.ts';
@@ -33,13 +33,7 @@ export async function requireOneNewCluster(
   readonly learners: readonly MemberInfo[];
   readonly hasOldIds?: true;
 }> {
-  const asked: Asked[] = [];
-  for (const client of clients)
-    asked.push({
-      ...(await partOf(client)),
-      target: client.target,
-      endpoint: client.target.member,
-    });
+  const asked = await askEach(clients);
   const old = asked.filter(
     ({ memberId, clusterId }) =>
       summary.members.some(({ id }) => id === memberId) || clusterId === manifest?.clusterId,
@@ -91,6 +85,21 @@ export async function requireOneNewCluster(
     ...(old.length > 0 && { hasOldIds: true }),
     learners: all.filter(({ isLearner }) => isLearner),
   };
+}
+
+/** The error names every endpoint that cannot be compared. */
+async function askEach(clients: readonly EtcdClient[]): Promise<Asked[]> {
+  const answers = await Promise.all(
+    clients.map(async (client) => {
+      const { target } = client;
+      const part = await partOf(client).catch(ifForUser);
+      return part instanceof DrillError ? part : { ...part, target, endpoint: target.member };
+    }),
+  );
+  const errors = answers.filter((each) => each instanceof DrillError);
+  if (errors.length > 0)
+    throw new DrillError(errors.map(messageOf).join('\n  '), exitCode.inconclusive, errors[0]);
+  return answers.filter((each) => 'endpoint' in each);
 }
 
 async function partOf(client: EtcdClient): Promise<MemberStatus> {

@@ -357,6 +357,14 @@ test.each([
   });
 });
 
+test('names every endpoint that cannot be compared', async () => {
+  const isolated = [await member('m2', { leads: false }), await member('m3', { reads: false })];
+  await expect(verifyRestore(snapshot, [await member('m1'), ...isolated])).rejects.toMatchObject({
+    code: exitCode.inconclusive,
+    message: expect.stringMatching(/^Cannot compare m2 .*\n +Cannot compare m3 /),
+  });
+});
+
 test('rejects the old cluster', async () => {
   const old = await member('m1', { memberId: 0x8e9e05c52164694dn });
   await expect(verifyRestore(snapshot, [old])).rejects.toMatchObject({
