@@ -65,7 +65,15 @@ async function readHost(text: string): Promise<OnHost | { host: string; error: D
   if (opened instanceof DrillError) return { host, error: opened };
   await using session = opened;
   const { files, ...etcd } = await etcdOn(session, host, which);
-  return { host, urls: clientUrlsOf(etcd, await addressOfHost(host)), files };
+  const urls = clientUrlsOf(etcd, await addressOfHost(host));
+  if (urls.length === 0) await refuseStray(session, host, which);
+  return { host, urls, files };
+}
+
+/** An etcd that listens only on loopback may be a stray one, beside a member that is down. */
+async function refuseStray(session: Session, host: string, which?: string): Promise<void> {
+  const installed = await describeHostMembers(session, host);
+  if (installed.length > 1) chooseMember(installed, host, which);
 }
 
 async function etcdOn(

@@ -50,6 +50,16 @@ const podWith = (volume: string) =>
   volumes: [{ name: d, ${volume} }]`,
   });
 
+test('a unit that runs on the port of a static pod is not taken for the member', async () => {
+  const [unit] = await describeUnits(units, 'h1', []);
+  const [pod] = await describePods(podWith('hostPath: { path: /srv }'), 'h1', []);
+  if (!unit || !pod) throw new Error('The host lacks a member');
+  expect(() => chooseMember([{ ...unit, isRunning: true }, pod], 'h1', '2379')).toThrow(
+    /etcd.service on h1 \(port 2379\), static pod etcd.yaml .* `systemctl mask --now UNIT`/,
+  );
+  expect(chooseMember([unit, { ...pod, isRunning: true }], 'h1', '2379').name).toBe('cp-1');
+});
+
 test('describes a static pod that drill has stopped, with the paths of its host', async () => {
   expect(await describePods(podWith('hostPath: { path: /srv }'), 'h1', [])).toMatchObject([
     {

@@ -43,7 +43,10 @@ export async function describeHostMembers(
   ];
 }
 
-/** The member that `which` names by its unit or client port. Of several, one that runs wins. */
+/**
+ * The member that `which` names by its unit or client port. Of several, one that runs wins, but not over a static pod:
+ * Debian starts a unit when somebody installs etcd for its tools, and that keeps the pod from its port.
+ */
 export function chooseMember(
   found: readonly MemberDescription[],
   host: string,
@@ -56,7 +59,8 @@ export function chooseMember(
       (runner.kind === 'unit' && [which, `${which}.service`].includes(runner.unit)),
   );
   const running = fits.filter(({ isRunning }) => isRunning);
-  const [only, another] = running.length > 0 ? running : fits;
+  const pods = fits.filter(({ runner }) => runner.kind === 'pod');
+  const [only, another] = running.length > 0 ? new Set([...running, ...pods]) : fits;
   if (only !== undefined && another === undefined) return only;
   if (found.length === 0)
     throw new NotInstalled(
@@ -64,7 +68,7 @@ export function chooseMember(
     );
   const list = found.map((each) => `${runsAs(each)} (port ${portsOf(each.invocation)[0]})`);
   throw new DrillError(
-    `drill cannot tell which etcd on ${host} is the member: ${list.join(', ')}. Name its client port or unit, as in \`--hosts ${host}/2379\`, or mask the units that are not in use.`,
+    `drill cannot tell which etcd on ${host} is the member: ${list.join(', ')}. Turn off a unit that is not in use with \`systemctl mask --now UNIT\`, or name the member's client port or unit, as in \`--hosts ${host}/2379\`.`,
   );
 }
 
