@@ -6,10 +6,8 @@ import {
   breakableClusters,
   damage,
 } from '../fixtures/docker/breakable-cluster.ts';
-import { askStatus, isAnswer } from '../../src/etcd/locate-member.ts';
 import { drill } from '../fixtures/drill.ts';
 import { temporaryFolder } from '../fixtures/snapshots.ts';
-import { until } from '../fixtures/until.ts';
 
 // Each test breaks the cluster further.
 describe.for(Object.entries(breakableClusters))('on %s', ([, start]) => {
@@ -68,11 +66,6 @@ describe.for(Object.entries(breakableClusters))('on %s', ([, start]) => {
     const [first, second, third] = cluster.names;
     await breakMember(third, damage.empty);
     await breakMember(second, damage.empty);
-    const survivor = await cluster.targetOf(first);
-    await until('the leader to be gone', 30_000, async () => {
-      const asked = await askStatus(survivor);
-      return (isAnswer(asked) && asked.status.leader === undefined) || undefined;
-    });
     const { attached, codes, failures } = await look('majority.yaml');
     expect(codes).toEqual([`${second} lost-data`, `${third} lost-data`, 'majority-lost']);
     expect(attached).toMatch(new RegExp(`${first} \\S+ etcd 3`));

@@ -7,6 +7,7 @@ import { openClient } from '../../etcd/client.ts';
 import { EtcdError } from '../../etcd/error.ts';
 import { remedyFor, type Silence } from '../../etcd/explain-silence.ts';
 import { type Answer, answersWithinMs, askStatus, isAnswer } from '../../etcd/locate-member.ts';
+import { quorum } from '../../facts/quorum.ts';
 import { DrillError, messageOf } from '../../lib/errors.ts';
 import { describeMember, NotInstalled } from './describe/describe-member.ts';
 import { runsAs } from './describe/description.ts';
@@ -54,18 +55,25 @@ export const showsOutage = ({ answers, alone, silent }: Attendance): boolean =>
   alone.length > 0 ||
   (silent.some(isDown) && (answers.length > 0 || silent.some(({ machine }) => machine.value)));
 
-/** A learner never forgets its last leader. */
-const hasLeader = ({ answers }: Attendance): boolean =>
-  answers.some(({ status }) => status.leader !== undefined && !status.isLearner);
-
 /** The outage of a cluster file with this many members. */
 export const outageOf = (attendance: Attendance, clusterFile: string, size: number): Outage => ({
   clusterFile,
   size,
   silent: attendance.silent,
   alone: attendance.alone.flatMap(({ listed }) => listed),
-  hasQuorum: hasLeader(attendance),
+  hasQuorum: hasQuorum(attendance),
 });
+
+/** A voter names its leader for some election timeouts after the quorum is gone, and a learner for ever. */
+function hasQuorum({ answers, silent }: Attendance): boolean {
+  const led = answers.find(({ status }) => status.leader !== undefined && !status.isLearner);
+  if (led === undefined) return false;
+  const voters = led.listed.filter(({ isLearner }) => !isLearner);
+  const ended = voters.filter(({ name }) =>
+    silent.some((each) => each.name === name && each.machine.value?.exit),
+  );
+  return ended.length === 0 || voters.length - ended.length >= quorum(voters.length);
+}
 
 async function listedBy({ target }: Answer): Promise<MemberInfo[]> {
   await using client = openClient(target);
