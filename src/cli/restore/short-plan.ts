@@ -82,7 +82,7 @@ function newerData({
   if (status && revision > summary.revision) {
     const keep = status.leader
       ? 'If only some keys are wrong, `drill recover` writes them back without a restore.'
-      : `To keep them, run ${advice`rescue --on ${access.file ?? ''} --to ${access.saveTo}`}, and restore that file instead.`;
+      : `To keep that data, run ${advice`rescue --on ${access.file ?? ''} --to ${access.saveTo}`}, and restore that file instead.`;
     return [
       `${nameList(ahead)} ${ahead.length === 1 ? 'has' : 'have'} newer data than the backup: ${amount(revision - summary.revision, 'later revision')}. ${keep}`,
     ];
