@@ -19,9 +19,11 @@ export async function readFileProblems(member: Member, now: Start): Promise<stri
 }
 
 /** Exported for its test. */
-export function problemsOf({ deleted, freeBytes = Infinity, spare }: DataFiles): string[] {
+export function problemsOf({ deleted, place, freeBytes = Infinity, spare }: DataFiles): string[] {
   if (deleted.length > 0)
     return deleted.map((path) => `needs ${path}, which was deleted or replaced`);
+  // A copy may still start, but only as long as its log is complete.
+  if (place !== 'same') return ['works with a database or log that was moved away'];
   if (freeBytes < leastFreeBytes) return [`has only ${bytes(freeBytes)} of free disk space`];
   // etcd tries only once to create it, and exits when its current log file is full.
   return spare === 'open' ? [] : ['lacks the preallocated next file of its write-ahead log'];

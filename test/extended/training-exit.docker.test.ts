@@ -24,7 +24,7 @@ test('a member whose preallocated log file was deleted is repaired by a restart'
   const { exitCode, stdout } = await drill(['train', 'members-exit', '--output', folder.path], {
     input: `${repair}\n${remove}\ncheck\nmember stop m3\n${repair}\nexit\n`,
   });
-  expect(stdout).toMatch(/break again: m3 needs \S+\/wal\/0\.tmp, which was deleted/);
+  expect(stdout).toContain('break again: m3 lacks the preallocated next file');
   expect(exitCode, stdout).toBe(0);
 });
 
@@ -34,7 +34,7 @@ test('a member whose database file was moved away is not repaired', async () => 
   const { exitCode, stdout } = await drill(['train', 'members-exit', '--output', folder.path], {
     input: `${repair}\n${move}\ncheck\nexit\n`,
   });
-  expect(stdout).toMatch(/break again: m3 needs a file that was moved to \/data\/db\.old/);
+  expect(stdout).toContain('break again: m3 works with a database or log that was moved away');
   expect(exitCode).toBe(1);
 });
 
