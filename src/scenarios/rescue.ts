@@ -35,7 +35,7 @@ export default scenario(
         'restore what a rescue saves, or the last backup',
       ),
       after: duration('5s', 'how long clients write after the backup'),
-      within: duration('1m', 'longest time from the crash to full service (RTO)'),
+      within: duration('1m', 'longest time from the damage to full service (RTO)'),
     },
     short: { after: '2s' },
     control: {
@@ -46,6 +46,13 @@ export default scenario(
     withoutPowerCuts: 'the drill damages data itself',
     cluster: ({ crash, after }) =>
       crash === 'power-cut' ? { disks: { data: diskBytesFor(after), cloneable: true } } : {},
+    // A rescue also applies what was in flight. After a deletion, nobody could tell whether the key was lost.
+    load: {
+      mix: { put: 45, get: 20, cas: 10, range: 6, txn: 10 },
+      leases: false,
+      lock: false,
+      users: false,
+    },
     assertions: ({ within }) => [
       fullServiceWithin(within),
       membersSurvive(),
@@ -59,10 +66,11 @@ export default scenario(
     // Otherwise the power cut would take the whole young member, not only its latest writes.
     if (parameters.crash === 'power-cut') await step('Sync the disks', () => syncDisks(members));
     const backup = await backUpThenWrite(stage, parameters.after);
-    const lostMs = nowMs();
     await step('Crash all members', () => crashAll(stage, parameters.crash));
     const damaged = random.sample(members, quorum(members.length));
     await step('Damage their files', () => damage(stage, damaged));
+    // The time that drill needs for the damage is no part of the recovery.
+    const lostMs = nowMs();
     const restored =
       parameters.way === 'rescue' ? await step('Rescue the data', () => rescueData(stage)) : backup;
     await restoreBackup(stage, restored, lostMs, advisedBump(cluster));
