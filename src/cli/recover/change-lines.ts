@@ -109,7 +109,8 @@ const leased =
 const lastOnly =
   'That is before the last overwrite. To undo earlier ones too, name the revision before the first that was a mistake.';
 
-const compare = 'To find older deletions, compare with a backup: `--from FILE`.';
+const compare =
+  'To find older deletions, compare with a backup (`--from FILE`), or search the logs of the members with `drill rescue --deletions`.';
 
 function changeText({ revision, kind, keys, first, last }: Change): string {
   const which = keys === 1 ? visible(first) : `${visible(first)} … ${visible(last)}`;

@@ -26,7 +26,8 @@ async function dated(all: readonly KeptBackup[], other?: KeptBackup) {
 }
 
 test('does not say that nothing was deleted where the revisions were compacted', () => {
-  const compare = 'To find older deletions, compare with a backup: `--from FILE`.';
+  const compare =
+    'To find older deletions, compare with a backup (`--from FILE`), or search the logs of the members with `drill rescue --deletions`.';
   expect(lines(10, 9, true)).toEqual([
     `All revisions up to 9 were compacted, so it is unknown what was deleted. ${compare}`,
   ]);
