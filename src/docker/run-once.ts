@@ -59,6 +59,7 @@ export async function runOnce(engine: Engine, shot: OneShot): Promise<OneShotEnd
   const abortSignal = shot.signal === undefined ? late : AbortSignal.any([late, shot.signal]);
   try {
     if (shot.files) await put(container, shot.files, abortSignal);
+    if (shot.hostConfig?.AutoRemove) return await runAttached(container, abortSignal);
     await container.start({ abortSignal });
     const { StatusCode: status } = (await container.wait({ abortSignal })) as {
       StatusCode: number;
@@ -76,8 +77,30 @@ export async function runOnce(engine: Engine, shot: OneShot): Promise<OneShotEnd
       error,
     );
   } finally {
-    await container.remove({ force: true });
+    await container.remove({ force: true, v: true }).catch(unlessRemoved);
   }
+}
+
+/** For a container that removes itself, and its log. The status is -1 if it did so before anybody asked. */
+async function runAttached(
+  container: Docker.Container,
+  abortSignal: AbortSignal,
+): Promise<OneShotEnd> {
+  const printed = await container.attach({ stream: true, stdout: true, stderr: true, abortSignal });
+  const ended = async (): Promise<number> => {
+    await container.start({ abortSignal });
+    const end = (await container
+      .wait({ condition: 'removed', abortSignal })
+      .catch(unlessRemoved)) as { StatusCode: number } | undefined;
+    return end?.StatusCode ?? -1;
+  };
+  const [status, output] = await Promise.all([ended(), text(printed)]);
+  return { status, output: output.replaceAll('\r\n', '\n') };
+}
+
+/** The container is gone, or its removal has begun. */
+function unlessRemoved(error: { readonly statusCode?: number }): undefined {
+  if (error.statusCode !== 404 && error.statusCode !== 409) throw error;
 }
 
 /** If `files` fails, the request is aborted: the engine would wait for more data. */
