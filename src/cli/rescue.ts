@@ -1,13 +1,7 @@
 import { copyCluster } from '../backup/rescue/copy-cluster.ts';
 import { findEtcd } from '../backup/rescue/replay/find-etcd.ts';
-import {
-  examine,
-  listDeletions,
-  rescue,
-  type Surroundings,
-  withWorkFolder,
-  workFoldersIn,
-} from '../backup/rescue/rescue.ts';
+import { examine, listDeletions, rescue, type Surroundings } from '../backup/rescue/rescue.ts';
+import { removeAbandoned, withWorkFolder } from '../backup/rescue/work-folder.ts';
 import { removeLeftovers } from '../backup/take/part-files.ts';
 import { readClusterFile } from '../cluster/external/cluster-file.ts';
 import { printSteps } from '../docker/setup/print-steps.ts';
@@ -59,21 +53,12 @@ export default command({
     const to = writableFolder(given.to, '--to', privateFolder);
     const signal = interruptSignal({
       doing: 'removing the copies',
-      left: 'a rescue or a backup in an hour or later removes the copies',
+      left: 'the next rescue removes the copies',
     });
-    const announce = printSteps(process.stderr);
-    const choice = { image: given.etcd, program: given['etcd-program'], announce };
     await removeLeftovers(to, Date.now());
-    for (const left of workFoldersIn(to))
+    for (const left of await removeAbandoned(to))
       warn(`${left} has the copies of another rescue. Unless that still runs, remove it.`);
-    return withWorkFolder(to, (work) =>
-      perform(given, {
-        work,
-        signal,
-        etcdFor: (replay) => findEtcd(replay, choice),
-        warn,
-      }),
-    );
+    return withWorkFolder(to, (work) => perform(given, work, signal));
   },
 });
 
@@ -92,13 +77,26 @@ function refuseConflicts(given: Given): void {
     throw new DrillError('`--deletions` saves nothing, and `--until` lists them, too: choose one.');
 }
 
-async function perform(given: Given, surroundings: Surroundings): Promise<number> {
+async function perform(given: Given, work: string, signal: AbortSignal): Promise<number> {
   const { to, until } = given;
   const folders = sourcesIn(given.folders, given['wal-dir']);
   const copied =
     given.on === undefined
       ? []
-      : await copyCluster(await readClusterFile(given.on, process.env), surroundings);
+      : await copyCluster(await readClusterFile(given.on, process.env), { work, signal, warn });
+  const choice = {
+    image: given.etcd,
+    program: given['etcd-program'],
+    members: copied.flatMap(({ member }) => member ?? []),
+    announce: printSteps(process.stderr),
+    warn,
+  };
+  const surroundings: Surroundings = {
+    work,
+    signal,
+    warn,
+    etcdFor: (replay) => findEtcd(replay, choice),
+  };
   const copies = withUniqueNames(copied, folders);
   const sources = [...copies, ...folders];
   const revision = given.deletions ? 'oldest' : (until ?? Infinity);

@@ -1,6 +1,7 @@
-import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { withWorkFolder } from '../../src/backup/rescue/work-folder.ts';
 import { drillHere } from '../fixtures/drill.ts';
 import { logWriter, put } from '../fixtures/rescue/log-writer.ts';
 import { temporaryFolder } from '../fixtures/snapshots.ts';
@@ -45,4 +46,22 @@ test('a log in its own folder is shown, but saves nothing without a database', a
   expect(exitCode).toBe(1);
   expect(stdout).toMatch(/my data +damaged: it is empty.* +entries 1,000 to 1,000, term 2/);
   expect(stderr).toContain('Nothing can be saved: no member has a usable database');
+});
+
+test('removes the copies of a killed rescue, but not of one that may still run', async () => {
+  using to = temporaryFolder();
+  await withWorkFolder(to.path, async (running) => {
+    const [, scope] = readFileSync(join(running, 'owner'), 'utf8').split('\n');
+    const noProcess = 2 ** 30;
+    for (const [name, where] of Object.entries({ killed: scope, elsewhere: 'another container' })) {
+      cpSync(running, join(to.path, `.${name}.part`), { recursive: true });
+      writeFileSync(join(to.path, `.${name}.part/owner`), `${noProcess}\n${where}`);
+    }
+    const { stderr } = await drillHere(['rescue', 'no such folder', '--to', to.path]);
+    expect(stderr).toContain('.elsewhere.part has the copies of another rescue');
+    expect(readdirSync(to.path).map((name) => join(to.path, name))).toEqual([
+      join(to.path, '.elsewhere.part'),
+      running,
+    ]);
+  });
 });

@@ -1,13 +1,17 @@
+import { existsSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { Rescued } from '../../src/backup/rescue/rescue.ts';
 import { type EtcdClient, openClient } from '../../src/etcd/client.ts';
 import type { Request } from '../../src/record/history/operation.ts';
 import { startComposeProject } from '../fixtures/docker/compose-project.ts';
+import { docker } from '../fixtures/docker/docker.ts';
 import { onHost, reinstall, withMember } from '../fixtures/docker/restore-hosts.ts';
 import { startStagingHosts } from '../fixtures/docker/staging-hosts.ts';
-import { drill, type DrillOptions } from '../fixtures/drill.ts';
+import { drill, type DrillOptions, startDrill } from '../fixtures/drill.ts';
 import { keysIn } from '../fixtures/keys-in.ts';
 import { temporaryFolder } from '../fixtures/snapshots.ts';
+import { until } from '../fixtures/until.ts';
 
 const on = ['--on', 'prod.yaml'];
 const rescue = ['rescue', ...on, '--to', 'backups'];
@@ -60,6 +64,37 @@ test(
     await succeed('restore', 'backups', ...on, '--yes');
     await using restored = openClient(await project.targetOf('etcd1'));
     expect(await keysIn(restored)).toEqual([...keys, 'last']);
+  },
+);
+
+test(
+  'the replay uses the release of the members, and leaves nothing after `kill -9`',
+  { timeout: 900_000 },
+  async () => {
+    using folder = temporaryFolder();
+    const cwd = folder.path;
+    await using project = await startComposeProject('drill-test-rescue-killed', '3.7.3');
+    const succeed = commands({ cwd });
+    await succeed('attach', 'compose:drill-test-rescue-killed', '--save', 'prod.yaml');
+    await project.compose('kill');
+    const to = join(cwd, 'backups');
+    const copies = (): string[] =>
+      (existsSync(to) ? readdirSync(to) : []).filter((name) => name.endsWith('.part'));
+    await using killed = startDrill(rescue, { cwd });
+    const work = await until('the copies', 120_000, () => copies()[0]);
+    const replays = (...flags: string[]): Promise<string> =>
+      docker(['ps', '--quiet', `--filter=volume=${join(to, work, 'replay')}`, ...flags]);
+    await until('the replay', 120_000, async () => (await replays()) || undefined);
+    killed.signal('SIGKILL');
+    await until(
+      'the end of the replay',
+      120_000,
+      async () => !(await replays('--all')) || undefined,
+    );
+    expect(copies()).toEqual([work]);
+
+    const { manifest } = JSON.parse(await succeed(...rescue, '--json')) as Rescued;
+    expect([manifest.etcdVersion, copies()]).toEqual(['3.7.3', []]);
   },
 );
 

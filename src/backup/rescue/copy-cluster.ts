@@ -18,13 +18,14 @@ import { NotWritten, writeStream } from '../take/write-stream.ts';
 import { copyContainer, copyMember, type Folders } from './copy-container.ts';
 import type { Source } from './read-folder.ts';
 import type { Surroundings } from './rescue.ts';
+import { settleLog } from './wal/live-log.ts';
 
 /** A copy of the files of a member. That of an unreachable one is empty. */
 export interface Copied extends Source {
   readonly state: 'running' | 'stopped' | 'unreachable';
   /** It runs, and served a snapshot. */
   readonly answers?: boolean;
-  readonly peerUrls?: readonly string[];
+  readonly member?: MemberDescription;
 }
 
 /** Copies the files of the members in a cluster file, whether or not they run. Throws if none can be reached. */
@@ -74,7 +75,7 @@ async function copyOne(
   { warn, signal }: Pick<Surroundings, 'warn' | 'signal'>,
 ): Promise<Copied> {
   const member = await describeMember(place);
-  const { name, isRunning, peerUrls } = member;
+  const { name, isRunning } = member;
   const [snapshot, database] = [`${to}.db`, join(to, 'snap/db')];
   const refusal = isRunning ? await saveSnapshot(place, snapshot, signal) : undefined;
   const answers = isRunning && refusal === undefined;
@@ -88,6 +89,8 @@ async function copyOne(
       return log;
     },
   );
+  if (isRunning && existsSync(join(to, 'wal')))
+    await settleLog(join(to, 'wal'), () => copyFiles({ ...member, onlyLog: true }, to, signal));
   if (answers) {
     await mkdir(join(to, 'snap'), { recursive: true });
     await rename(snapshot, database);
@@ -95,7 +98,7 @@ async function copyOne(
     warn(`The database of ${name} was not used: it keeps changing, and ${refusal}`);
     await rm(database, { force: true });
   }
-  return { ...source, state: isRunning ? 'running' : 'stopped', answers, peerUrls };
+  return { ...source, state: isRunning ? 'running' : 'stopped', answers, member };
 }
 
 /** Returns why not: a member without a quorum may not answer, or accept no password. */

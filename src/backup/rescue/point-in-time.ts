@@ -29,8 +29,8 @@ export interface Past {
   /** The database with all of them, until the next replay. */
   readonly path: string;
   readonly summary: Deletions;
-  /** One write of each revision: the hash of a put, or a deleted key. */
-  readonly writes: ReadonlyMap<number, number | string>;
+  /** One write of each revision, newest first: the hash of a put, or a deleted key. */
+  readonly writes: readonly (number | string)[];
 }
 
 export const largeDeletionKeys = 10;
@@ -40,14 +40,14 @@ const mostDeletions = 20;
 export async function readPast(what: Replay, place: Workplace): Promise<Past> {
   const path = await replay({ ...what, keepsHistory: true }, place);
   using file = openSnapshotFile(path);
-  const writes = new Map<number, number | string>();
+  const lastRevision = headOf('', path).revision;
+  const writes: (number | string)[] = [];
   const deletions: Deletion[] = [];
   for (const { revision, isTombstone, kv } of revisions(file)) {
     if (revision <= what.base.revision) break;
-    if (!isTombstone) writes.set(revision, hashOfPut(kv.key, kv.value));
+    if (!isTombstone) writes[lastRevision - revision] = hashOfPut(kv.key, kv.value);
     else {
-      const key = kv.key.toString('latin1');
-      if (!writes.has(revision)) writes.set(revision, key);
+      writes[lastRevision - revision] ??= kv.key.toString('latin1');
       addDeleted(deletions, revision, kv.key.toString());
     }
   }
@@ -58,7 +58,7 @@ export async function readPast(what: Replay, place: Workplace): Promise<Past> {
   const summary = {
     deletions: largest.toSorted((a, b) => a.revision - b.revision),
     firstRevision: what.base.revision,
-    lastRevision: headOf('', path).revision,
+    lastRevision,
   };
   return { path, summary, writes };
 }
@@ -110,11 +110,12 @@ async function earliestEntry(
   wanted: number,
   from: Point,
   { entries }: Replay,
-  { writes }: Past,
+  { writes, summary }: Past,
 ): Promise<number> {
   let { index, revision } = from;
   await forEachEntry(between(entries, index, Infinity), (entry) => {
-    if (revision >= wanted || !mayMake(requestOf(entry), writes.get(revision + 1))) return;
+    const next = writes[summary.lastRevision - (revision + 1)];
+    if (revision >= wanted || !mayMake(requestOf(entry), next)) return;
     index = entry.index;
     revision += 1;
   });

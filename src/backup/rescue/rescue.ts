@@ -1,13 +1,9 @@
-import { readdirSync } from 'node:fs';
-import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { DrillError, exitCode, explained } from '../../lib/errors.ts';
 import { count } from '../../lib/format.ts';
 import { Damaged } from '../snapshot/damaged.ts';
 import { openSnapshot, type SnapshotSummary } from '../snapshot/open-snapshot.ts';
 import type { Taken } from '../take/manifest.ts';
-import { partPath } from '../take/part-files.ts';
-import { nameOf } from '../take/take-backup.ts';
 import type { Database, Evidence, Folder } from './evidence.ts';
 import { sharedPuts } from './judge/databases.ts';
 import type { Doubt } from './judge/doubt.ts';
@@ -42,22 +38,6 @@ export interface Rescued extends Taken {
   readonly past?: Deletions;
 }
 
-/** Creates a private folder for copies, and removes it after `use`. What `kill -9` leaves is for `removeLeftovers`. */
-export async function withWorkFolder<T>(to: string, use: (work: string) => Promise<T>): Promise<T> {
-  const work = partPath(to, nameOf(new Date().toISOString(), 0));
-  try {
-    await mkdir(work, { mode: 0o700 });
-    return await use(work);
-  } finally {
-    await rm(work, { recursive: true, force: true });
-  }
-}
-
-export const workFoldersIn = (to: string): string[] =>
-  readdirSync(to, { withFileTypes: true })
-    .filter((entry) => entry.isDirectory() && entry.name.endsWith('.part'))
-    .map(({ name }) => join(to, name));
-
 /** Reads the members and the backups that matter for a replay up to `revision`. */
 export async function examine(
   sources: readonly Source[],
@@ -82,15 +62,19 @@ export function rescue(
   if (routes.length > 0 && early.length === 0) throw tooEarly(routes, until);
   return byFirstThatWorks(early, examined, surroundings, async (route, place) => {
     const past = until === undefined ? undefined : await readPast(route, place);
-    if (past) await verify(past.path, route, witnesses);
+    const agreedRevision = past ? (await verify(past.path, route, witnesses)).agreedRevision : 0;
     const { path, applied } =
       past && until !== undefined
         ? await replayUntil(until, route, past, place)
         : { path: await replay(route, place), applied: route };
-    const summary = await verify(path, applied, witnesses);
+    const { summary } = await verify(path, applied, witnesses);
     // What may be missing at the end of the log comes after a committed entry.
     const isSettled = past !== undefined && isCommitted(applied, witnesses);
-    const doubts = route.doubts.filter(({ code }) => !isSettled || !aboutTheEnd.has(code));
+    // From a backup of before a restore, the entries would make other revisions than they did on the members.
+    const isProven = agreedRevision > route.base.revision;
+    const doubts = route.doubts
+      .filter(({ code }) => !isSettled || !aboutTheEnd.has(code))
+      .filter(({ code }) => !isProven || code !== 'unproven-backup');
     surroundings.signal?.throwIfAborted();
     const result = { summary, applied, doubts, isPointInTime: past !== undefined };
     const saved = await saveBackup(result, examined, place.etcd.version, to);
@@ -151,12 +135,15 @@ async function byFirstThatWorks<T>(
   throw new DrillError(`Nothing can be saved: ${why}. ${next}`, exitCode.violated);
 }
 
-/** Reads the whole result. It must have what each sound database had after the same entries. */
+/**
+ * Reads the whole result. It must have what each sound database had after the same entries. `agreedRevision` is that of
+ * the newest put that one of them has, too.
+ */
 async function verify(
   path: string,
   applied: Replay,
   witnesses: readonly Database[],
-): Promise<SnapshotSummary> {
+): Promise<{ readonly summary: SnapshotSummary; readonly agreedRevision: number }> {
   const { puts, visit } = putCollector();
   const summary = await openSnapshot(path, { skipHashCheck: true, visit });
   for (const witness of witnesses) {
@@ -167,7 +154,11 @@ async function verify(
         `its result differs from ${witness.name} at revision ${Math.floor(differing?.revision ?? witness.revision)}`,
       );
   }
-  return summary;
+  const newest = witnesses.flatMap((witness) => [...sharedPuts(witness, { puts }).take(1)]);
+  return {
+    summary,
+    agreedRevision: Math.floor(Math.max(0, ...newest.map(({ revision }) => revision))),
+  };
 }
 
 function tooEarly(routes: readonly Route[], until: number | undefined): DrillError {

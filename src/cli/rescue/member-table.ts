@@ -39,11 +39,16 @@ export function memberRows(
   return [...members, ...others];
 }
 
-function databaseText(database: Folder['database'], { witnesses }: Judgement): string {
+function databaseText(database: Folder['database'], { witnesses, routes }: Judgement): string {
   if (database === undefined) return 'missing';
   if (!isIntact(database)) return `damaged: ${database.damage}`;
   const revision = `revision ${count(database.revision)}`;
-  return witnesses.includes(database) ? `whole, ${revision}` : `${revision}, does not fit the log`;
+  if (witnesses.includes(database)) return `whole, ${revision}`;
+  const isUnproven = routes.some(
+    ({ base, doubts }) =>
+      base === database && doubts.some(({ code }) => code === 'unproven-backup'),
+  );
+  return `${revision}, ${isUnproven ? 'from about the time of a restore' : 'does not fit the log'}`;
 }
 
 function logText(log: Log, standing: Standing, { voters }: Judgement): string {
@@ -65,7 +70,16 @@ function logText(log: Log, standing: Standing, { voters }: Judgement): string {
   return [entries, remarks[standing]].filter(Boolean).join('; ');
 }
 
+/** Backups come below the table, because their names are long. */
 export function tableLines(rows: readonly Row[]): string[] {
+  const backups = rows.filter(({ standing }) => standing === undefined);
+  return [
+    ...columnLines(rows.filter((row) => !backups.includes(row))),
+    ...backups.map(({ name, database }) => `  The backup ${name}: ${database}`),
+  ];
+}
+
+function columnLines(rows: readonly Row[]): string[] {
   const hasStates = rows.some(({ state }) => state !== undefined);
   const all = [{ name: '', state: 'state', database: 'database', log: 'log' }, ...rows];
   const cells = all.map(({ name, state = '', database, log }) =>

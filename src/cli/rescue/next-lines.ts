@@ -29,9 +29,9 @@ export function nextLines(
   if (doubts.length > 0) return [`Next, if you find nothing better: ${restore}`];
   const { sound, broken, isMajority } = startable(examined);
   if (!isMajority) return [`Next: ${restore}`];
-  const moved = copies.filter(({ name, peerUrls }) => {
-    const stored = manifest.members.find((member) => member.name === name)?.peerUrls;
-    return stored && peerUrls && !stored.some((url) => peerUrls.includes(url));
+  const moved = copies.filter(({ name, member }) => {
+    const stored = manifest.members.find((each) => each.name === name)?.peerUrls;
+    return stored && member && !stored.some((url) => member.peerUrls.includes(url));
   });
   if (moved.length > 0)
     return [
@@ -51,7 +51,8 @@ function replaceLines(broken: readonly string[], copies: readonly Copied[], on: 
   if (first === undefined) return [];
   const isKnown = copies.every(({ state }) => state !== 'unreachable') && copies.length > 0;
   const replace = advice`replace ${first} --on ${on}`;
-  return [
-    `${isKnown ? 'Keep' : 'If their files are lost or damaged, keep'} ${listed(broken)} stopped. Once the others have a leader: ${replace}`,
-  ];
+  const keep = isKnown
+    ? `Keep ${listed(broken)} stopped.`
+    : `Start ${listed(broken)} only with whole files.`;
+  return [`${keep} Once the others have a leader, replace what is broken: ${replace}`];
 }

@@ -37,7 +37,7 @@ function doubtText(doubt: Doubt): string {
     case 'forced':
       return 'Writes may be missing: `--force-new-cluster` dropped the last entries of a member. If you have the folders from before, rescue those.';
     case 'unproven-backup':
-      return `Writes may be missing: the cluster was restored with its old ids, and ${doubt.name} may be from before that. Add more members, or a later backup.`;
+      return `Writes may be missing: the cluster began with a restore, and the log does not show that ${doubt.name} is from after that. Add more members, or a later backup.`;
     case 'v2-data':
       return 'The keys of the v2 API are missing: no backup can contain them.';
     case 'histories': {

@@ -6,6 +6,8 @@ import { afterAll, expect, test } from 'vitest';
 import { lastOf, type Log } from '../../../src/backup/rescue/evidence.ts';
 import { forEachEntry } from '../../../src/backup/rescue/replay/entries.ts';
 import { crc32c } from '../../../src/backup/rescue/wal/crc32c.ts';
+import { settleLog } from '../../../src/backup/rescue/wal/live-log.ts';
+import { logFilesIn } from '../../../src/backup/rescue/wal/log-files.ts';
 import { readLog } from '../../../src/backup/rescue/wal/read-log.ts';
 import { recordsIn } from '../../../src/backup/rescue/wal/records.ts';
 import { type Logged, logWriter, put } from '../../fixtures/rescue/log-writer.ts';
@@ -190,4 +192,24 @@ test.each([
   writer.entries(ofTerm(2, next, next + 1));
   const log = await readLog(writer.save(folder));
   expect([log.damage, spans(log)]).toEqual([undefined, expected]);
+});
+
+test.each([
+  ['is whole if the second is', [4], 9, false],
+  ['ends where etcd overtook the second', [4, 7], 6, false],
+  ['stays damaged if both are at the same place', [4, 4], 9, true],
+  ['stays damaged if the second is at an earlier place', [4, 2], 9, true],
+])('a copy of a growing log with a hole %s', async (_, holes, last, isDamaged) => {
+  const to = mkdtempSync(join(folder, 'live'));
+  const writer = logWriter(1);
+  writer.entries(ofTerm(2, 1, 9));
+  const copy = (hole: number | undefined): Promise<unknown> => {
+    const [file = Buffer.alloc(0)] = writer.contents();
+    const at = file.indexOf(`value ${hole}.`);
+    return Promise.resolve(writer.save(to, [hole ? file.fill(0, at, at + 8) : file]));
+  };
+  await copy(holes[0]);
+  await settleLog(to, () => copy(holes[1]));
+  const log = await readLog(await logFilesIn(to));
+  expect([spans(log).at(-1)?.[1], log.damage !== undefined]).toEqual([last, isDamaged]);
 });

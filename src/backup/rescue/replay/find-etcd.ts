@@ -1,13 +1,15 @@
 import minorOf from 'semver/functions/minor.js';
+import type { MemberDescription } from '../../../cluster/external/describe/description.ts';
 import { findEngine } from '../../../docker/connect-engine.ts';
 import type { Announce, Engine, EtcdImage } from '../../../docker/engine.ts';
-import { resolveEtcdImage } from '../../../docker/images/resolve-etcd-image.ts';
+import { findPublishedImage, resolveEtcdImage } from '../../../docker/images/resolve-etcd-image.ts';
 import { hasProgram, runProgram } from '../../../docker/setup/run-program.ts';
 import { releaseToChoose } from '../../../etcd/releases/releases.ts';
 import { DrillError } from '../../../lib/errors.ts';
 import { imageOfMinor } from '../../rehearse/image-of-minor.ts';
 import { listedIn } from '../judge/chain.ts';
 import type { Replay } from './data-folder.ts';
+import { ownRelease, type Release, versionLine } from './own-release.ts';
 
 /** The etcd that applies entries: a program of this machine, or an image. */
 export type Etcd =
@@ -23,17 +25,32 @@ export interface EtcdChoice {
   /** As in `--etcd`. */
   readonly image?: string | undefined;
   readonly program?: string | undefined;
+  /** Those that were read with `--on`. */
+  readonly members: readonly MemberDescription[];
   readonly announce: Announce;
+  readonly warn: (message: string) => void;
 }
 
-/** Chooses, in this order: what the user named, an `etcd` of the cluster's minor version in PATH, an image of that. */
+/**
+ * Chooses, in this order: what the user named, the release of the members, any of their minor version. An `etcd` in PATH
+ * comes before an image.
+ */
 export async function findEtcd(replay: Replay, choice: EtcdChoice): Promise<Etcd> {
   const { image, program } = choice;
   const minor = minorFor(replay);
   if (program !== undefined) return requireRecent(await programAt(program), minor);
-  const local = image === undefined && hasProgram('etcd') ? await programAt('etcd') : undefined;
-  if (local && minorOf(local.version) === minor) return local;
+  const local = image === undefined ? await programInPath(minor) : undefined;
+  const own =
+    image === undefined ? await ownRelease(choice.members, minor, choice.warn) : undefined;
+  if (local && (own === undefined || own.version === local.version)) return local;
   const found = await findEngine({ env: process.env });
+  const exact = own && found.state !== 'none' && (await imageOfRelease(found.engine, own, choice));
+  if (exact) return exact;
+  if (own)
+    choice.warn(
+      `etcd ${own.version} is not at hand, so another release replays. If the cluster has authentication, name its own with \`--etcd\` or \`--etcd-program\`.`,
+    );
+  if (local) return local;
   // This may be the host of a real cluster, where drill installs nothing.
   if (found.state === 'none')
     throw new DrillError(
@@ -50,13 +67,33 @@ function minorFor({ base, entries }: Replay): number {
   return Math.max(0, ...versions.map((version) => minorOf(version)));
 }
 
+async function programInPath(minor: number): Promise<Etcd | undefined> {
+  const local = hasProgram('etcd') ? await programAt('etcd') : undefined;
+  return local && minorOf(local.version) === minor ? local : undefined;
+}
+
 async function programAt(path: string): Promise<Etcd> {
   const answer = await runProgram(path, ['--version'], { signal: AbortSignal.timeout(10_000) });
-  const [, version] = /^etcd Version: (\d+\.\d+\.\d+)/m.exec(answer) ?? [];
+  const [, version] = versionLine.exec(answer) ?? [];
   if (version !== undefined) return { kind: 'program', path, version };
   throw new DrillError(
     `\`${path} --version\` said "${answer.trim()}". Name the program \`etcd\` with \`--etcd-program\`.`,
   );
+}
+
+/** Undefined if neither the engine nor a registry has it. */
+async function imageOfRelease(
+  engine: Engine,
+  { version, image }: Release,
+  { announce }: EtcdChoice,
+): Promise<Etcd | undefined> {
+  try {
+    const reference = image ?? (await findPublishedImage({ engine, announce }, version)).reference;
+    return { kind: 'image', engine, reference, version };
+  } catch (error) {
+    if (error instanceof DrillError) return undefined;
+    throw error;
+  }
 }
 
 async function imageFor(

@@ -32,11 +32,15 @@ export async function runEtcd(etcd: Etcd, run: Run): Promise<OneShotEnd> {
     return { status: exitCode ?? -1, output: stderr };
   }
   const { engine, reference } = etcd;
+  // The image of a member may contain its settings. etcd ignores empty ones.
+  const { Env: built } = (await engine.docker.getImage(reference).inspect()).Config;
+  const cleared = (built ?? []).flatMap((each) => /^ETCD_\w+/.exec(each) ?? []);
+  const variables = { ...Object.fromEntries(cleared.map((name) => [name, ''])), ...settings };
   return runOnce(engine, {
     image: reference,
     command: ['etcd'],
     workingFolder: inside,
-    environment: Object.entries(settings).map((setting) => setting.join('=')),
+    environment: Object.entries(variables).map((setting) => setting.join('=')),
     ...(engine.location.kind === 'local' ? mounted(folder, engine.unprivileged) : copied(folder)),
     deadlineMs: withinMs,
     ...(signal && { signal }),
@@ -70,7 +74,12 @@ const confined = { CapDrop: ['ALL'], SecurityOpt: ['no-new-privileges', 'label=d
 const mounted = (folder: string, isRootless: boolean): Partial<OneShot> => ({
   // In a rootless engine, root is the user who runs it.
   user: isRootless ? '0:0' : `${process.getuid?.() ?? 0}:${process.getgid?.() ?? 0}`,
-  hostConfig: { ...confined, Mounts: [{ Type: 'bind', Source: resolve(folder), Target: inside }] },
+  hostConfig: {
+    ...confined,
+    Mounts: [{ Type: 'bind', Source: resolve(folder), Target: inside }],
+    // etcd exits after the last entry, even if drill was killed.
+    AutoRemove: true,
+  },
 });
 
 /** For an engine that does not see the files of this machine. */
