@@ -53,10 +53,18 @@ export function askInside(open: () => Promise<Session>): Inside {
   };
 }
 
-/** The command comes in a variable, so that no list of processes shows it. The last line is its exit code. */
+/**
+ * The command comes in a variable, so that no list of processes shows it. The last line is its exit code. The `timeout`
+ * of BusyBox ends only the shell, so the command gets a process group, which is ended after it.
+ */
 const scriptFor = ({ request, value, timeoutMs }: Question): string => `
 export DRILL_VALUE=${value} DRILL_PROBE=${quoted(request)}
-{ timeout -s KILL ${Math.ceil(timeoutMs / 1000)} sh -c 'eval "$DRILL_PROBE"' 2>&1; printf '\\nexit %s' $?; } | head -c ${mostOutputBytes}`;
+{
+  $(command -v setsid) timeout -s KILL ${Math.ceil(timeoutMs / 1000)} sh -c 'eval "$DRILL_PROBE"' 2>&1 &
+  wait $!; code=$?
+  kill -KILL -$!
+  printf '\\nexit %s' $code
+} | head -c ${mostOutputBytes}`;
 
 function replyIn(printed: string): Reply {
   const end = /\nexit (\d+)$/.exec(printed.slice(-16));
