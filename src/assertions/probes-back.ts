@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { probeOutages } from '../facts/probe-outages.ts';
+import { type ProbeOutage, probeOutages } from '../facts/probe-outages.ts';
 import { etcdBackMs, lastChangeMs, probeNamed } from '../facts/probes.ts';
 import { contains, lengthOf } from '../facts/span.ts';
 import { formatDuration } from '../lib/duration.ts';
@@ -20,6 +20,8 @@ export const probesBack = defineCheck(
 );
 
 function judge(run: RecordedRun, { within }: z.output<typeof options>): Findings {
+  const silent = Object.keys(within).find((probe) => probeNamed(run, probe) === undefined);
+  if (silent !== undefined) return neverReady(silent);
   const backMs = etcdBackMs(run);
   if (backMs === undefined)
     return { gaps: ['etcd did not come back, so the application had no chance to'] };
@@ -53,7 +55,10 @@ function judgeProbe(
   const log = probeNamed(run, probe);
   if (log === undefined) return neverReady(probe);
   const outages = probeOutages(log);
-  const outage = outages.findLast((each) => each.isOpen || contains(each, backMs));
+  // An application that reacts late goes down when etcd is back already.
+  const isLate = (each: ProbeOutage): boolean => each.startMs > backMs && lengthOf(each) > limitMs;
+  const outage =
+    outages.find(isLate) ?? outages.findLast((each) => each.isOpen || contains(each, backMs));
   if (outage === undefined)
     return log.answers.some((answer) => succeeded(answer) && answer.t >= backMs)
       ? { tookMs: 0 }
@@ -61,10 +66,11 @@ function judgeProbe(
   const wait = { startMs: Math.max(backMs, outage.startMs), endMs: outage.endMs };
   const { took, limit } = wordingOf(wait, limitMs);
   const error = log.answers.at(-1)?.error;
+  const ended = isLate(outage) ? `down for ${took} with a working etcd` : `back ${took} after etcd`;
   const message = outage.isOpen
     ? `${probe}: still down at the end, after ${took} with a working etcd ${limit}${error === undefined ? '' : `: ${error}`}`
-    : `${probe}: back ${took} after etcd ${limit}`;
-  const known = outage.isOpen ? {} : { tookMs: lengthOf(wait) };
+    : `${probe}: ${ended} ${limit}`;
+  const known = outage.isOpen ? {} : { tookMs: outage.endMs - backMs };
   if (lengthOf(wait) > limitMs) return { ...known, violations: [tooLate(message, wait, limitMs)] };
   return outage.isOpen ? { gaps: [`${probe}: still down when the run ended`] } : known;
 }

@@ -49,6 +49,12 @@ describe('probe-available', () => {
     });
   });
 
+  test('names the fault that began during the first attempt that failed', () => {
+    expect(judge(attempts('a', downBetween(9800, 11_000))).summary).toContain(
+      'from about the start of “cut m1 off”',
+    );
+  });
+
   test('measures a single failed attempt', () => {
     expect(judge(attempts('a', downBetween(12_000, 12_200)))).toMatchObject({
       status: 'held',
@@ -118,6 +124,14 @@ describe('probes-back', () => {
     ],
   ])('judges an outage that ends at %d ms', (toMs, status, summary) => {
     expect(judge(11_000, toMs)).toMatchObject({ status, summary });
+  });
+
+  test('fails a long outage that begins when etcd is back already, but not a short one', () => {
+    expect(judge(22_000, 28_000)).toMatchObject({
+      status: 'violated',
+      summary: 'db: down for 6.01 s with a working etcd (limit 5 s)',
+    });
+    expect(judge(27_000, 28_000).status).toBe('held');
   });
 
   test('cannot tell whether an outage at the very end would have been too long', () => {
