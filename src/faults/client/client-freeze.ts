@@ -1,5 +1,6 @@
 import type { Client } from '../../cluster/client.ts';
 import { FaultNotVerified, type HealableFault, type PreparedFault } from '../../cluster/fault.ts';
+import { quoted } from '../../lib/advice.ts';
 import { DrillError } from '../../lib/errors.ts';
 import { amount } from '../../lib/format.ts';
 import { listed } from '../../lib/listed.ts';
@@ -35,10 +36,11 @@ async function prepare(client: Client, name: string): Promise<PreparedFault> {
   const { container, session } = await client.tools('signals');
   const target = { name: client.name, address: '', container, session };
   const inContainer = `$(grep -ls ${client.containerId} /proc/[0-9]*/cgroup | cut -d / -f 3)`;
+  // It starts no program per process, which takes seconds on a busy machine. A process may have ended since it was listed.
+  const forEach = (command: string): string =>
+    `for pid in ${inContainer}; do read -r stat </proc/$pid/stat && ${command}; done 2>/dev/null; true`;
   const read = async (): Promise<Process[]> =>
-    processesIn(
-      await session.must(`for pid in ${inContainer}; do cat /proc/$pid/stat; done; true`),
-    );
+    processesIn(await session.must(forEach('echo "$stat"')));
   const all = await read();
   const isChosen = (one: Process): boolean =>
     name === everyProcess || one.name === name.slice(0, nameLength);
@@ -47,11 +49,9 @@ async function prepare(client: Client, name: string): Promise<PreparedFault> {
     throw new DrillError(
       `${client.name} has no process \`${name}\`. Name one of ${listed([...new Set(all.map((one) => one.name))])}.`,
     );
-  const named =
-    name === everyProcess ? 'true' : `grep -qsxF ${name.slice(0, nameLength)} /proc/$pid/comm`;
-  // A process may have ended since it was listed.
+  const named = name === everyProcess ? '*' : `*${quoted(` (${name.slice(0, nameLength)}) `)}*`;
   const send = (signal: string): string =>
-    `for pid in ${inContainer}; do ${named} && kill -${signal} $pid; done 2>/dev/null; true`;
+    forEach(`case $stat in ${named}) kill -${signal} $pid ;; esac`);
   let frozen: readonly number[] = [];
   const stillFrozen = async (): Promise<Process[]> =>
     (await read()).filter(({ pid, isStopped }) => isStopped && frozen.includes(pid));
@@ -64,7 +64,7 @@ async function prepare(client: Client, name: string): Promise<PreparedFault> {
         const own = (await read()).filter(
           (one) => isChosen(one) && all.some(({ pid }) => pid === one.pid),
         );
-        if (own.length === 0 || own.some(({ isStopped }) => !isStopped))
+        if (own.length === 0 || own.some(({ isStopped, isBlocked }) => !isStopped && !isBlocked))
           throw new FaultNotVerified(`not every process of ${client.name} has stopped`);
         frozen = own.map(({ pid }) => pid);
         const processes = amount(own.length, 'process', 'processes');
@@ -87,6 +87,8 @@ interface Process {
   readonly pid: number;
   readonly name: string;
   readonly isStopped: boolean;
+  /** It waits in the kernel, like a shell for a child that was stopped at its start, and stops as soon as it returns. */
+  readonly isBlocked: boolean;
 }
 
 /** From lines of `/proc/PID/stat`, without zombies. */
@@ -95,4 +97,5 @@ const processesIn = (printed: string): Process[] =>
     pid: Number(pid),
     name,
     isStopped: state === 'T',
+    isBlocked: state === 'D',
   }));
