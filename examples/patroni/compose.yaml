@@ -11,10 +11,12 @@ x-node: &node
       export PATRONI_NAME=$$(hostname) PATRONI_ETCD3_HOSTS=$$DRILL_HOSTS
       export PATRONI_RESTAPI_CONNECT_ADDRESS=$$PATRONI_NAME:8008
       export PATRONI_POSTGRESQL_CONNECT_ADDRESS=$$PATRONI_NAME:5432
-      export PATRONI_POSTGRESQL_BIN_DIR=$$(echo /usr/lib/postgresql/*/bin)
       echo "$$CONFIGURATION" >/tmp/patroni.yaml
       exec patroni /tmp/patroni.yaml
   environment:
+    # The psql in /usr/bin is a Perl script, which is too slow to run several times a second.
+    PATH: /usr/lib/postgresql/17/bin:/usr/bin:/bin
+    PGHOST: /tmp
     CONFIGURATION: |
       scope: example
       restapi: { listen: '0.0.0.0:8008' }
@@ -30,6 +32,7 @@ x-node: &node
       postgresql:
         listen: 0.0.0.0:5432
         data_dir: /var/lib/postgresql/data
+        parameters: { unix_socket_directories: /tmp }
         pg_hba: [local all all trust, local replication all trust, host all all samenet trust, host replication all samenet trust]
         authentication:
           superuser: { username: postgres }
@@ -38,7 +41,7 @@ x-node: &node
   healthcheck:
     test: [CMD, psql, -c, SELECT FROM probe LIMIT 1]
     interval: 3s
-    start_period: 2m
+    start_period: 5m
 
 services:
   pg1: { <<: *node, hostname: pg1 }

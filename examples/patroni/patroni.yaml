@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=../../docs/application.schema.json
 compose: compose.yaml
+readyWithin: 5m
 # Patroni looks at etcd every 10 s.
 settle: 15s
 probes:
