@@ -1,5 +1,4 @@
 import type { Client } from '../cluster/client.ts';
-import type { Engine } from '../docker/engine.ts';
 import { DrillError, exitCode } from '../lib/errors.ts';
 import { eventually } from '../lib/wait.ts';
 
@@ -10,18 +9,17 @@ interface Limits {
   readonly log: string;
 }
 
-/** Waits until every container runs and passes its `healthcheck`, or has done its job and exited with 0. */
+/** Waits until every container passes its `healthcheck`, or has done its job and exited with 0. Returns those that run. */
 export async function awaitServices(
-  engine: Engine,
   clients: readonly Client[],
   { withinMs, signal, log }: Limits,
-): Promise<void> {
+): Promise<Client[]> {
   const wait = { withinMs, everyMs: 250, code: exitCode.couldNotRun, signal };
-  await eventually({ ...wait, subject: 'the application (`readyWithin`)' }, async () => {
+  return eventually({ ...wait, subject: 'the application (`readyWithin`)' }, async () => {
     const states = await Promise.all(
-      clients.map(async ({ name, containerId }) => {
-        const { State } = await engine.docker.getContainer(containerId).inspect();
-        const { Status, ExitCode, Health } = State;
+      clients.map(async (client) => {
+        const { name } = client;
+        const { Status, ExitCode, Health } = await client.state();
         if (Status === 'exited' && ExitCode !== 0)
           throw new DrillError(`The service ${name} exited with ${ExitCode}. See ${log}.`);
         return { name, state: Status === 'running' ? (Health?.Status ?? 'healthy') : Status };
@@ -29,6 +27,6 @@ export async function awaitServices(
     );
     const late = states.find(({ state }) => state !== 'healthy' && state !== 'exited');
     if (late) throw new Error(`${late.name} is ${late.state}. See ${log}.`);
-    return true;
+    return clients.filter((_, index) => states[index]?.state === 'healthy');
   });
 }

@@ -46,6 +46,7 @@ function clientOf(
   const { engine, identity, undo, tools } = context;
   const container = engine.docker.getContainer(containerId);
   const inspect = () => docker(engine, `inspect ${name}`, () => container.inspect());
+  const state = async () => (await inspect()).State;
   const cluster = nameOf(identity, 'net');
   const addresses = async (): Promise<string[]> => {
     const { [cluster]: first, ...others } = (await inspect()).NetworkSettings.Networks;
@@ -55,7 +56,7 @@ function clientOf(
   /** A sidecar for each start of the container. */
   const sidecars = new Map<string, Promise<JoinedSidecar>>();
   const join = async (): Promise<JoinedSidecar> => {
-    const { Running, Restarting, StartedAt } = (await inspect()).State;
+    const { Running, Restarting, StartedAt } = await state();
     if (!Running || Restarting) throw new DrillError(`${name} is not running. See its log.`);
     const joined =
       sidecars.get(StartedAt) ??
@@ -65,6 +66,7 @@ function clientOf(
   };
   return {
     ...named,
+    state,
     addresses,
     async sidecar() {
       const sidecar = await join();

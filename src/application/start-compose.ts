@@ -70,9 +70,7 @@ export async function startCompose(
   // The run waits for Compose to end, which would otherwise create containers after their removal.
   const up = () => compose('up', '--detach');
   await begin(undo, 'wait for Compose', up, async () => undefined);
-  const clients = await clientsOf(context);
-  await awaitServices(context.engine, clients, { withinMs: readyWithinMs, signal, log });
-  return clients;
+  return awaitServices(await clientsOf(context), { withinMs: readyWithinMs, signal, log });
 }
 
 function requireServices(probe: string, named: readonly string[], all: readonly string[]): void {

@@ -1,3 +1,4 @@
+import type Docker from 'dockerode';
 import type { FaultTarget } from './fault.ts';
 import type { ToolsOpener } from './member.ts';
 import type { Session } from './session.ts';
@@ -9,6 +10,8 @@ export interface Client {
   readonly service: string;
   /** The full id of its container. */
   readonly containerId: string;
+  /** What Docker says about its container. */
+  state(): Promise<Docker.ContainerInspectInfo['State']>;
   /** Its IP addresses, the one in the network of the cluster first; none while it is down, or in the network of another. */
   addresses(): Promise<readonly string[]>;
   /** A toolbox in its network, which ends with it. Throws if it has no network of its own. */

@@ -15,6 +15,7 @@ import { openGate } from '../load/gate.ts';
 import { asJson } from '../record/journal/events.ts';
 import { unrecorded } from './record-direct-writes.ts';
 import type { Recorder } from './recorder.ts';
+import { watchServices } from './watch-services.ts';
 import { watchControlPlane } from './with-api-servers.ts';
 
 /** The application of a run, while its probes ask. */
@@ -47,8 +48,7 @@ export async function watchApplication(
   const { nowMs, write } = recorder;
   const hosts = application.probes.flatMap(({ host }) => host ?? []);
   const recordRestarts = await watchControlPlane(hosts, recorder);
-  for (const { name } of clients)
-    write({ type: 'observation', t: nowMs(), name: 'client', data: { name } });
+  const recordExits = await watchServices(clients, recorder);
   const gate = openGate();
   const endpoints = cluster
     .voters()
@@ -81,7 +81,7 @@ export async function watchApplication(
       signal.throwIfAborted();
       for (const each of probes.all) each.stop();
       await allSettled(probes.all.map((each) => each.readBack(signal)));
-      await recordRestarts();
+      await allSettled([recordRestarts(), recordExits()]);
     },
     async whileShutOut(body) {
       const members = clients.length === 0 ? [] : [...cluster.members];

@@ -38,6 +38,17 @@ test('the application comes first, and the figures of etcd say whose they are', 
   ]);
 });
 
+test('the headline names services that ended', () => {
+  const ended = [
+    observation('client', 0, { name: 'pg1' }),
+    observation('client-ended', 30_000, { name: 'pg1' }),
+    observation('client-ended', 30_000, { name: 'pg2', exitCode: 0 }),
+  ];
+  expect(modelOf([...attempts('a', () => ({})), ...ended], heldVerdicts).headline).toContain(
+    'db: never down. pg1 restarted; pg2 exited with 0 and stayed down.',
+  );
+});
+
 test('its failure comes before those of etcd, and is told once', () => {
   const { headline, probes } = modelOf(attempts('a', downBetween(12_000, 17_000)), [
     violatedVerdict,

@@ -187,6 +187,8 @@ const schemas = {
   'certificate-shown': certificateShown,
   /** A container of the application. */
   client: z.object({ name: z.string() }),
+  /** It has exited during the drill. With `exitCode`, it was not running at the end. */
+  'client-ended': z.object({ name: z.string(), exitCode: z.number().optional() }),
   defragmented: z.object({
     startedMs: ms,
     durationMs: ms,

@@ -33,6 +33,7 @@ export function headlineOf(facts: HeadlineFacts): string {
   const effects = consequences(facts);
   const story = [
     restartedParts(run),
+    endedServices(run),
     changesOf(facts),
     membershipOf(run),
     effects && probes.length > 0 ? `in etcd, ${effects}` : effects,
@@ -56,6 +57,16 @@ function restartedParts(run: RecordedRun): string | undefined {
     ([host, own]) => `${listed(own.map(({ part }) => part))} on ${host}`,
   );
   return told.length === 0 ? undefined : `these parts of Kubernetes restarted: ${told.join('; ')}`;
+}
+
+/** A probe that succeeds in another service does not show these. */
+function endedServices(run: RecordedRun): string | undefined {
+  const told = observed(run, 'client-ended').map(({ name, exitCode }) =>
+    exitCode === undefined
+      ? `${name} restarted`
+      : `${name} exited with ${exitCode} and stayed down`,
+  );
+  return told.length === 0 ? undefined : told.join('; ');
 }
 
 const mostOfApplication = 5;
