@@ -104,6 +104,7 @@ export { forceNewCluster } from './steps/force-new-cluster.ts';
 export { firstWrite, fullHealth } from './steps/full-service.ts';
 export { grantPrefix } from './steps/grant-prefix.ts';
 export { type Hold, holdFaults, recover } from './steps/hold-faults.ts';
+export { holdOnClients } from './steps/hold-on-clients.ts';
 export { injectAll } from './steps/inject-all.ts';
 export { majorityWithout } from './steps/majority-without.ts';
 export { measureRoundTrips } from './steps/measure-round-trips.ts';

@@ -41,10 +41,7 @@ test('every drill has a description, a short version and a control', async () =>
 });
 
 test('the table has the duration and requirements of every drill, and no others', async () => {
-  // How long a drill for clients takes depends on the application.
-  const every = (await loadScenarios([everyBuiltIn])).filter(
-    ({ scenario }) => !scenario.definition.breaksClients,
-  );
+  const every = await loadScenarios([everyBuiltIn]);
   expect([...readMeasured().keys()].toSorted()).toEqual(every.map(({ name }) => name).toSorted());
 });
 

@@ -8,6 +8,8 @@ import type { MeasuredRun } from '../../src/run/measured.ts';
 import { needsOf } from './needs.ts';
 import { parameterTable } from './parameters.ts';
 
+const withCompose = 'an [application](../application.md) with a Compose file';
+
 /** One line per drill, with time and requirements as measured. */
 function drillsTable(
   drills: readonly LoadedScenario[],
@@ -20,7 +22,7 @@ function drillsTable(
       definition.summary,
       definition.control ? settings(definition.control.set) : '',
       run ? `${run.seconds} s` : '',
-      run ? needsOf(run) : 'an [application](../application.md) with a Compose file',
+      definition.breaksClients ? withCompose : ((run && needsOf(run)) ?? ''),
     ];
   });
   const columns = [

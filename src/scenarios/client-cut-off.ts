@@ -1,12 +1,13 @@
 import {
   anyName,
   choice,
+  type Client,
   clientCut,
   clientDelay,
   clientReset,
   duration,
   exercised,
-  holdFaults,
+  holdOnClients,
   scenario,
   sound,
 } from '../index.ts';
@@ -20,7 +21,7 @@ export default scenario(
     breaksClients: true,
     parameters: {
       client: anyName('auto', 'a service, or a probe for the service in which it succeeds'),
-      from: anyName('etcd', '`etcd`, `all`, or another client'),
+      from: anyName('etcd', 'what a cut separates it from: `etcd`, `all`, or another client'),
       link: choice(
         ['cut', 'slow', 'reset'],
         'cut',
@@ -28,24 +29,33 @@ export default scenario(
       ),
       delay: duration('500ms', 'delay of a slow link', { min: 1, max: 2000 }),
       hold: duration('45s', 'how long the fault stays active'),
+      outage: choice(
+        ['partial', 'total'],
+        'partial',
+        'hit one client for `hold`, or every client until the end',
+      ),
     },
     short: { hold: '5s' },
+    control: {
+      set: { outage: 'total' },
+      violates: ['probes-back', 'probe-available'],
+      because: 'an application that needs etcd does not come back without it',
+    },
     assertions: ({ hold }) => [...sound(), exercised({ writesDuringFault: 0, faultLasted: hold })],
   },
   async (stage) => {
     const { cluster, application, parameters } = stage;
-    const { from, link, delay, hold } = parameters;
-    const client = application.client(parameters.client === 'auto' ? undefined : parameters.client);
+    const { from, link, delay } = parameters;
     const peers = () => {
       if (from === 'etcd') return cluster.members;
       if (from !== 'all') return [application.client(from)];
       return [...cluster.members, ...application.clients];
     };
     const faults = {
-      cut: () => clientCut(client, peers()),
-      slow: () => clientDelay(client, cluster.members, { delay }),
-      reset: () => clientReset(client),
+      cut: (client: Client) => clientCut(client, peers()),
+      slow: (client: Client) => clientDelay(client, cluster.members, { delay }),
+      reset: clientReset,
     };
-    await holdFaults(stage, [faults[link]()], { hold });
+    await holdOnClients(stage, parameters, faults[link]);
   },
 );

@@ -1,9 +1,10 @@
 import {
   anyName,
+  choice,
   clientFreeze,
   duration,
   exercised,
-  holdFaults,
+  holdOnClients,
   scenario,
   sound,
 } from '../index.ts';
@@ -19,13 +20,22 @@ export default scenario(
       client: anyName('auto', 'a service, or a probe for the service in which it succeeds'),
       process: anyName('all', 'the name of a process, as `ps -o comm` prints it'),
       hold: duration('45s', 'how long it stays frozen'),
+      outage: choice(
+        ['partial', 'total'],
+        'partial',
+        'freeze one client for `hold`, or every client until the end',
+      ),
     },
     short: { hold: '5s' },
+    control: {
+      set: { outage: 'total' },
+      violates: ['probes-back', 'probe-available'],
+      because: 'an application that stays frozen does not come back',
+    },
     assertions: ({ hold }) => [...sound(), exercised({ writesDuringFault: 0, faultLasted: hold })],
   },
   async (stage) => {
-    const { client: name, process, hold } = stage.parameters;
-    const client = stage.application.client(name === 'auto' ? undefined : name);
-    await holdFaults(stage, [clientFreeze(client, { process })], { hold });
+    const { process } = stage.parameters;
+    await holdOnClients(stage, stage.parameters, (client) => clientFreeze(client, { process }));
   },
 );

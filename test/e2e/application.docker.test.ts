@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import { onEngine } from '../fixtures/docker/docker.ts';
-import { failedChecks, runWithWatchers } from '../fixtures/docker/watcher.ts';
+import { failedChecks, runWithWatchers } from '../fixtures/docker/applications.ts';
 import { drill, endingWithReasons } from '../fixtures/drill.ts';
 import { passedUnlessStalled } from '../fixtures/passed-unless-stalled.ts';
 
-const restore = ['snapshot-restore', '--set', 'keys=100', '--set', 'after=6s'];
+const restore = ['snapshot-restore', '--members', '1', '--set', 'keys=100', '--set', 'after=6s'];
 
 test('a watch that ignores a revision going back fails a plain restore', async () => {
   await using run = await runWithWatchers(...restore, '--set', 'bump=off');

@@ -1,6 +1,12 @@
 import { afterAll, expect, test } from 'vitest';
+import { quoted } from '../../src/lib/advice.ts';
 import { docker, faultRules, onEngine } from '../fixtures/docker/docker.ts';
-import { prepareServices, runWithWatchers } from '../fixtures/docker/watcher.ts';
+import {
+  failedChecks,
+  prepareServices,
+  runWithHolders,
+  runWithWatchers,
+} from '../fixtures/docker/applications.ts';
 import { drill, endingWithReasons, type Run, startRun } from '../fixtures/drill.ts';
 import { passedUnlessStalled } from '../fixtures/passed-unless-stalled.ts';
 import { temporaryFolder, written } from '../fixtures/snapshots.ts';
@@ -38,6 +44,16 @@ test('every fault on a client is verified and reverted', async () => {
   expect(run.events().filter(({ type }) => type === 'fault.healed')).toHaveLength(6);
   const warnings = run.events().flatMap((event) => (event.type === 'warning' ? event.message : []));
   expect(warnings.filter((message) => /reverted|lease/.test(message))).toEqual([]);
+});
+
+test.each([
+  ['client-cut-off', []],
+  ['client-frozen', ['--set', 'process=perl']],
+])('%s finds two holders if a client waits for etcd to tell it', async (name, more) => {
+  const words = [name, '--set', 'hold=8s', '--members', '1', ...more];
+  await using run = await runWithHolders('careless', ...words);
+  const { stdout } = await run.ended;
+  expect(failedChecks(run.json()), endingWithReasons(stdout)).toEqual(['probe-exclusive']);
 });
 
 const containerOf = (run: string, service: string): Promise<string> =>
@@ -92,4 +108,44 @@ test('replicas of any user get the certificates, and no record has the command o
   expect(started.read('journal.jsonl')).toContain('"place":"web-2"');
   for (const name of ['journal.jsonl', 'run.json', 'report.html'])
     expect(started.read(name)).not.toContain('hunter2');
+});
+
+test('services log in with `--auth`, and the headline names those that exited', async () => {
+  const image = await prepareServices();
+  const login = `
+    use IO::Socket::INET;
+    my $body = qq({"name":"$ENV{DRILL_USER}","password":"$ENV{DRILL_PASSWORD}"});
+    my $etcd = IO::Socket::INET->new($ENV{DRILL_HOSTS}) or exit 1;
+    print $etcd "POST /v3/auth/authenticate HTTP/1.0\\r\\nContent-Length: " . length($body) . "\\r\\n\\r\\n$body";
+    exit(join('', <$etcd>) !~ /"token"/);`;
+  const quitter = {
+    image,
+    command: ['sh', '-c', 'until rm /tmp/quit 2>&-; do sleep 0.1; done; exit 7'],
+  };
+  const services = {
+    job: { image, command: ['true'] },
+    web: {
+      image,
+      command: ['sleep', '600'],
+      depends_on: { job: { condition: 'service_completed_successfully' } },
+    },
+    once: quitter,
+    again: { ...quitter, restart: 'always' },
+  };
+  written(folder.path, JSON.stringify({ services }), 'login-stack.yaml');
+  const probes = { login: { in: 'web', run: `perl -e ${quoted(login)}`, every: '1s' } };
+  const source = `
+    import { scenario } from 'etcd-drill';
+    const application = ${JSON.stringify({ compose: 'login-stack.yaml', probes })};
+    export default scenario({ summary: 'Quit.', application, assertions: [] }, async (stage) => {
+      for (const client of stage.application.clients) {
+        await using shell = await client.openShell('own');
+        await shell.run('(sleep 1; touch /tmp/quit) >/dev/null 2>&1 &');
+      }
+      await stage.load.run('5s');
+    });`;
+  const file = written(folder.path, source, 'quit.ts');
+  await using run = await startRun([file, '--members', '1', '--auth']);
+  await expectPass(run);
+  expect(run.json().headline).toContain('again restarted; once exited with 7 and stayed down.');
 });

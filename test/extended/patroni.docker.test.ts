@@ -2,7 +2,7 @@ import { resolve } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
 import { connectEngine } from '../../src/docker/connect-engine.ts';
 import { ensurePatroni } from '../fixtures/docker/patroni-image.ts';
-import { failedChecks } from '../fixtures/docker/watcher.ts';
+import { failedChecks } from '../fixtures/docker/applications.ts';
 import { endingWithReasons, startRun } from '../fixtures/drill.ts';
 import { passedUnlessStalled } from '../fixtures/passed-unless-stalled.ts';
 
