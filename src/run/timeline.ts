@@ -32,7 +32,14 @@ export async function performTimeline(context: TimelineContext): Promise<Timelin
   const spec = loadOf(context);
   const hasOthers = hasOtherClients(context);
   if (hasOthers) requireOwnPrefix(spec);
-  const clients = await startClients(cluster, spec, seed, recorder, undo, hasOthers);
+  const clients = await startClients(cluster, spec, seed, recorder, undo, hasOthers).catch(
+    (error: unknown) => {
+      signal.throwIfAborted();
+      // The load has begun, but checks must not take its last writes for the end of a drill.
+      recordFailure(error, recorder);
+      throw error;
+    },
+  );
   const stage = createStage({ ...context, cluster }, clients);
   const warn = (message: string): void =>
     recorder.write({ type: 'warning', t: recorder.nowMs(), message });
