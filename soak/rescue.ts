@@ -9,6 +9,8 @@ import { openResults } from './results.ts';
  * and to repeat the cases that failed.
  */
 const versions = ['3.4.23', '3.5.35', '3.6.16', '3.7.5'];
+/** A replay mostly waits for Docker and for the end of etcd. */
+const casesAtOnce = 3;
 const [casesPerCrash = '25', ...chosen] = process.argv.slice(2);
 
 interface Result extends Tried, Case {
@@ -37,17 +39,13 @@ const clusters = versions.flatMap((version, row) =>
 for (const { name, firstSeed, words } of clusters) {
   if (stopped() || (chosen.length > 0 && !chosen.some((each) => name.startsWith(each)))) continue;
   const crash = await crashCluster(join(folder, name), ...words);
-  for (let seed = firstSeed; seed < firstSeed + Number(casesPerCrash) && !stopped(); seed += 1) {
-    if (latest().some((each) => each.seed === seed && each.problems.length === 0)) continue;
-    const drawn = drawCase(seed);
-    const tried = await tryCase(crash, drawn);
-    if (stopped()) break; // Ctrl-C also ended the command
-    add({ cluster: name, ...drawn, ...tried });
-    const { exitCode, lost = '–', doubts, problems } = tried;
-    process.stderr.write(
-      `${name} ${seed}: exit ${exitCode}, ${lost} lost ${[...doubts, ...problems].join(' ')}\n`,
-    );
-  }
+  const seeds = Array.from({ length: Number(casesPerCrash) }, (_, at) => firstSeed + at)
+    .filter((seed) => !latest().some((each) => each.seed === seed && each.problems.length === 0))
+    .values();
+  const work = async (): Promise<void> => {
+    for (const seed of seeds) if (!stopped()) await runCase(name, crash, seed);
+  };
+  await Promise.all(Array.from({ length: casesAtOnce }, work));
 }
 
 const rows = [...Map.groupBy(latest(), ({ cluster }) => cluster)].map(([cluster, cases]) => {
@@ -66,3 +64,14 @@ const rows = [...Map.groupBy(latest(), ({ cluster }) => cluster)].map(([cluster,
 });
 console.table(rows);
 process.exitCode = stopped() || rows.some(({ failed }) => failed > 0) ? 1 : 0;
+
+async function runCase(cluster: string, crash: string, seed: number): Promise<void> {
+  const drawn = { ...drawCase(seed), isRotated: seed % 2 === 1 };
+  const tried = await tryCase(crash, drawn);
+  if (stopped()) return; // Ctrl-C also ended the command
+  add({ cluster, ...drawn, ...tried });
+  const { exitCode, lost = '–', doubts, problems } = tried;
+  process.stderr.write(
+    `${cluster} ${seed}: exit ${exitCode}, ${lost} lost ${[...doubts, ...problems].join(' ')}\n`,
+  );
+}
