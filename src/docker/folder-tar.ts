@@ -42,8 +42,11 @@ export async function saveFiles(
         continue;
       }
       await mkdir(dirname(path), { recursive: true, mode: 0o700 });
-      await pipeline(entry, createWriteStream(path, { mode: 0o600 }));
+      await pipeline(entry, createWriteStream(path, { mode: 0o600, highWaterMark }));
     }
   };
   await Promise.all([pipeline(archive, tar), save()]);
 }
+
+/** Lets many chunks wait for one write. */
+const highWaterMark = 4 << 20;
