@@ -11,9 +11,8 @@ interface OnHost {
 /** The parts of Kubernetes that depend on etcd. */
 const parts = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler'];
 
-/** The kernel keeps 15 characters of the name of a process. */
-const pidsOf = (part: string): string =>
-  `$(grep -lsx ${part.slice(0, 15)} /proc/[0-9]*/comm | cut -d / -f 3)`;
+/** By the command line: in its 15 characters, the name of a process also fits Calico's `kube-controllers`. */
+const pidsOf = (part: string): string => `$(pgrep -f '^([^ ]*/)?${part}( |$)')`;
 
 /** A probe for the API server beside a member, or why there is none. Undefined if its host runs no API server. */
 export async function apiServerProbe({ name, host }: OnHost): Promise<Probe | string | undefined> {
