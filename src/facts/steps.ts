@@ -116,7 +116,7 @@ export interface Recovery extends Part {
   /** The scenario ended it, but every later write failed. It is still running at the last one. */
   readonly isUnserved?: true;
   /** In order of their start. */
-  readonly phases: readonly (Part & { readonly name: string })[];
+  readonly phases: readonly (Part & Pick<Step, 'id' | 'name'>)[];
 }
 
 /** The recoveries that a drill measured (`stage.recovery`), in their order. */
@@ -128,7 +128,7 @@ export function recoveriesOf(run: RecordedRun): Recovery[] {
     if (whole?.role?.kind !== 'recovery') return [];
     const phases = inside
       .filter(({ role }) => role?.kind === 'phase')
-      .map((phase) => ({ name: phase.name, ...partOf(phase) }));
+      .map((phase) => ({ ...(phase.id && { id: phase.id }), name: phase.name, ...partOf(phase) }));
     const { name: title, role, error = 'unknown error' } = whole;
     const violated = whole.exitCode === exitCode.violated;
     const failure = whole.outcome === 'failed' && { failure: { violated, error } };
@@ -170,10 +170,13 @@ function untilServed(run: RecordedRun, recovery: Recovery): Recovery {
 
 const partOf = ({ startMs, endMs, outcome }: Step): Part => ({ startMs, endMs, outcome });
 
-/** Where the time of a recovery went. Before it begins, drill injects the fault, and the scenario may wait. */
+/**
+ * Where the time of a recovery went, for one line: a phase with an id has a sentence as its name. Before the recovery
+ * begins, drill injects the fault, and the scenario may wait.
+ */
 export const recoveryParts = ({ sinceMs, startMs, phases }: Recovery) => [
   { name: 'until it began', tookMs: startMs - sinceMs },
-  ...phases.map((phase) => ({ name: phase.name, tookMs: phase.endMs - phase.startMs })),
+  ...phases.map((phase) => ({ name: phase.id ?? phase.name, tookMs: lengthOf(phase) })),
 ];
 
 /** From the start of the outage to the end. */

@@ -28,6 +28,16 @@ function withEvents(...added: readonly ReturnType<typeof recoveryEvents>[]): Rec
 }
 const layout = layoutOf({ write: () => undefined }, {});
 
+test('the headline names a phase by its id, and the page by its title', () => {
+  const title = 'Start m1, m2 and m3, from revision 5';
+  const events = recoveryEvents('Outage', 7000, [[title, 7000, 8000]]).map((event) =>
+    'step' in event && event.step === title ? { ...event, id: 'start' } : event,
+  );
+  const { headline, recoveries } = reportModel(withEvents(events));
+  expect(headline).toContain('(start 1 s');
+  expect(recoveries[0]?.phases[0]?.name).toBe(title);
+});
+
 describe('a recovery', () => {
   const run = withEvents(restore('restore the backup'));
 
