@@ -1,6 +1,7 @@
 import { connectEngine } from '../../docker/connect-engine.ts';
 import type { Announce, Engine } from '../../docker/engine.ts';
 import { ensureToolbox } from '../../docker/images/ensure-toolbox.ts';
+import { DrillError, ifForUser } from '../../lib/errors.ts';
 
 /** The engine that runs the containers of an external cluster, and the image of drill's sidecars there. */
 export interface SidecarEngine {
@@ -24,4 +25,10 @@ export async function sidecarEngineFor(
 
 /** This machine may be a member of the cluster, so no package is installed to build the image. */
 export const sidecarImage = (engine: Engine, announce: Announce): Promise<string> =>
-  ensureToolbox({ engine, announce, mayInstall: false });
+  ensureToolbox({ engine, announce, mayInstall: false }).catch((error: unknown) => {
+    const { message, code } = ifForUser(error);
+    throw new DrillError(`${message}\n${withoutNetwork}`, code, error);
+  });
+
+const withoutNetwork =
+  'drill needs this image for members in containers. Without a network, run `drill setup` on another machine, and copy the image with `docker save` and `docker load`. A restore with `--member` works without it.';
