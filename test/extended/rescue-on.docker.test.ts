@@ -64,6 +64,12 @@ test(
     await succeed('restore', 'backups', ...on, '--yes');
     await using restored = openClient(await project.targetOf('etcd1'));
     expect(await keysIn(restored)).toEqual([...keys, 'last']);
+
+    // No write shows that this backup is from after the restore, but the members' databases confirm the replay.
+    const [, revision] = /-r(\d+)\.db/.exec(await succeed('backup', ...on, '--to', 'later')) ?? [];
+    for (const key of keys) await must(restored, { kind: 'put', key, value: 'later' });
+    const halfway = String(Number(revision) + 5);
+    await succeed('rescue', ...on, '--to', 'later', '--until', halfway);
   },
 );
 
