@@ -46,7 +46,7 @@ export default scenario(
     withoutPowerCuts: 'the drill damages data itself',
     cluster: ({ crash, after }) =>
       crash === 'power-cut' ? { disks: { data: diskBytesFor(after), cloneable: true } } : {},
-    // A rescue also applies what was in flight. After a deletion, nobody could tell whether the key was lost.
+    // No deletes: a rescue also applies unacknowledged writes, and such a delete would look like a lost key.
     load: {
       mix: { put: 45, get: 20, cas: 10, range: 6, txn: 10 },
       leases: false,
@@ -69,7 +69,7 @@ export default scenario(
     await step('Crash all members', () => crashAll(stage, parameters.crash));
     const damaged = random.sample(members, quorum(members.length));
     await step('Damage their files', () => damage(stage, damaged));
-    // The time that drill needs for the damage is no part of the recovery.
+    // Damaging the files does not count as recovery time.
     const lostMs = nowMs();
     const restored =
       parameters.way === 'rescue' ? await step('Rescue the data', () => rescueData(stage)) : backup;

@@ -77,7 +77,7 @@ function requireSound(backup: Reported): void {
 function wentBack({ manifest: { revision, survivor }, previous }: Reported): string[] {
   if (previous === undefined || survivor || previous.manifest.revision <= revision) return [];
   return [
-    `The cluster is at revision ${revision}, but was at ${previous.manifest.revision} in ${previous.path}. If it has lost its data, restore that file. If it is another cluster with the same id, give it a folder of its own.`,
+    `The cluster is at revision ${revision}, but was at ${previous.manifest.revision} in ${previous.path}. If the cluster lost its data, restore that backup. If this is a different cluster with the same id, back it up to a separate folder.`,
   ];
 }
 
