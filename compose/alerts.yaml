@@ -1,5 +1,5 @@
 # A short set of alert rules for etcd. `drill alerts compose/alerts.yaml` tests them with faults.
-# They need the job `etcd`, and work with any other labels. With TLS, the last one needs blackbox_exporter.
+# They need the job `etcd`, and work with any other labels. With TLS, EtcdCertificateExpires needs blackbox_exporter.
 groups:
   - name: etcd-essentials
     rules:
@@ -57,3 +57,31 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: The certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}.
+  # These need `--metrics-file` of `drill backup` and `drill rehearse`, and the textfile collector of the node exporter.
+  # The limits suit a backup every night and a rehearsal every week.
+  - name: etcd-backups
+    rules:
+      - alert: EtcdBackupTooOld
+        expr: time() - drill_backup_last_success_timestamp_seconds > 26 * 3600
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: The backup job {{ $labels.name }} on {{ $labels.instance }} has not succeeded for more than 26 hours.
+      - alert: EtcdBackupMissing
+        expr: absent(drill_backup_last_success_timestamp_seconds)
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: No backup of etcd is reported. Check the timer, its --metrics-file and the node exporter.
+      - alert: EtcdRehearsalTooOld
+        expr: time() - drill_rehearsal_last_success_timestamp_seconds > 8 * 24 * 3600
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: The rehearsal job {{ $labels.name }} on {{ $labels.instance }} has not succeeded for more than 8 days.
+      - alert: EtcdRehearsalMissing
+        expr: absent(drill_rehearsal_last_success_timestamp_seconds)
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: No rehearsal of a restore is reported. Check the timer, its --metrics-file and the node exporter.

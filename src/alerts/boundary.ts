@@ -12,14 +12,17 @@ import {
 } from './promql.ts';
 import type { Rule } from './read-rules.ts';
 import { isMemberState } from './tests.ts';
+import { lastSuccess } from './timers.ts';
 
 const clock = /^(?:time|timestamp|minute|hour|day_of_\w+|days_in_month|month|year)$/;
 
 /** Why tests of a few minutes on a new cluster cannot show that a rule is right, whatever it does there. */
 export function whyUntestable({ expr, severity = '', labels = '{}' }: Rule): string | undefined {
-  // A rule about certificates reads the clock once for each expiry.
-  const expiries = operationsAround(expr).filter(({ selector }) => isExpiry(selector));
-  if (functionsOf(expr).filter((name) => clock.test(name)).length > expiries.length)
+  // A rule about certificates or backups reads the clock once for each of their times.
+  const times = operationsAround(expr).filter(
+    ({ selector }) => isExpiry(selector) || lastSuccess.test(metricOf(selector)),
+  );
+  if (functionsOf(expr).filter((name) => clock.test(name)).length > times.length)
     return 'cannot tell what it does at another time, because it reads the clock';
   if (hasOffset(expr))
     return 'cannot tell what it does on an older cluster, because it has an `offset`';

@@ -11,6 +11,7 @@ import { ruleStates } from './rule-states.ts';
 import { type RunningPrometheus, runPrometheus } from './run-prometheus.ts';
 import { serveMetrics, type Targets } from './serve-metrics.ts';
 import { everySeconds, noticedWithinMs, prometheusConfig } from './setups.ts';
+import { type TimerFault, timerMetrics, watchesTimers } from './timers.ts';
 
 export interface AlertsPlan {
   readonly rules: RuleFile;
@@ -18,9 +19,13 @@ export interface AlertsPlan {
   readonly prometheus: string;
   /** How long alerts may take to clear after the drill. */
   readonly clearWithinMs: number;
+  /** What is wrong with the timers of backups and rehearsals during the drill. */
+  readonly timers?: TimerFault | undefined;
 }
 
 export interface AlertRecording extends AsyncDisposable {
+  /** Sets what is wrong with the timers of backups and rehearsals from now on. */
+  setTimers(fault: TimerFault | undefined): void;
   /** Waits until the rules have seen the end of the drill, and for up to `withinMs` until its alerts have cleared. */
   cleared(withinMs: number): Promise<void>;
   /** Ends the recording of alerts, and records the values that explain what the rules did. */
@@ -41,7 +46,9 @@ export async function recordAlerts(
   signal: AbortSignal,
 ): Promise<AlertRecording> {
   await using starting = new AsyncDisposableStack();
-  const { address } = starting.use(await serveMetrics(targets));
+  let timerFault: TimerFault | undefined;
+  const timers = (): string => timerMetrics(timerFault, Date.now());
+  const { address } = starting.use(await serveMetrics(targets, timers));
   const names = [...targets.keys()];
   const secured = () => [...targets].flatMap(([name, { tls }]) => (tls ? name : []));
   const expressions = rules.alerts.map(({ expr }) => expr);
@@ -58,7 +65,7 @@ export async function recordAlerts(
       await scraped(
         server.url,
         names.length * (setup === 'pods' ? 2 : 1),
-        secured().length,
+        secured().length + Number(expressions.some(watchesTimers)),
         signal,
       );
       await server.load(config, rules.groups);
@@ -83,6 +90,7 @@ export async function recordAlerts(
   for (const watch of watches) starting.defer(() => watch.stop());
   const running = starting.move();
   return {
+    setTimers: (fault) => void (timerFault = fault),
     async cleared(withinMs) {
       const untilMs = journal.nowMs() + withinMs;
       const slowestMs = Math.max(...rules.alerts.map((rule) => rule.everyMs));
@@ -106,7 +114,7 @@ export async function recordAlerts(
 const scraped = (
   url: string,
   members: number,
-  probes: number,
+  others: number,
   signal: AbortSignal,
 ): Promise<true> =>
   eventually(
@@ -119,7 +127,7 @@ const scraped = (
     },
     async () => {
       const { values } = await query(url, 'count(etcd_server_has_leader) + count(up)');
-      return (values[0] ?? 0) >= 2 * members + probes ? true : undefined;
+      return (values[0] ?? 0) >= 2 * members + others ? true : undefined;
     },
   );
 

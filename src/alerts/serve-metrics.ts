@@ -18,9 +18,10 @@ const withinMs = 4000;
 /**
  * Serves the metrics of each member on loopback, so that Prometheus needs neither certificates nor tunnels: `/now/m1`
  * as they are, but with earlier changes of the leader, and `/before/m1` as they were at the first request, which is a
- * healthy neighbour without load. `/certificate/m1` has what blackbox_exporter says about its certificate.
+ * healthy neighbour without load. `/certificate/m1` has what blackbox_exporter says about its certificate, and
+ * `/timers` what `timers` returns.
  */
-export async function serveMetrics(targets: Targets): Promise<MetricsServer> {
+export async function serveMetrics(targets: Targets, timers = (): string => ''): Promise<MetricsServer> {
   const before = new Map<string, string>();
   const members = [...targets.keys()];
   const first = new Map<string, { readonly start: string; readonly changes: number }>();
@@ -38,6 +39,7 @@ export async function serveMetrics(targets: Targets): Promise<MetricsServer> {
   };
   const answer = async (path: string): Promise<string | undefined> => {
     const [, when, name = ''] = path.split('/');
+    if (when === 'timers') return timers();
     if (when === 'now') return read(name);
     if (when === 'certificate') return expiryMetric(targets.get(name)).catch(() => undefined);
     const body = before.get(name) ?? (await read(name));

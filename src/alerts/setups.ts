@@ -1,6 +1,7 @@
 import { type Setup, setupNames } from '../facts/alerts.ts';
 import { accepts, type Matcher, matcherText } from './matcher.ts';
 import { matchersFor, targetLabels } from './target-labels.ts';
+import { ofTimers, watchesTimers } from './timers.ts';
 
 /** Between two scrapes, and between two evaluations of a rule. */
 export const everySeconds = 15;
@@ -31,6 +32,10 @@ export function prometheusConfig(
       : target(`/now/${name}`, name, labels);
   };
   const probed = probeLabels(expressions);
+  const exporter = {
+    targets: [address],
+    labels: { __metrics_path__: '/timers', instance: 'backups:9100', ...nodeLabels(expressions) },
+  };
   return {
     global: { scrape_interval: `${everySeconds}s`, evaluation_interval: `${everySeconds}s` },
     scrape_configs: [
@@ -45,6 +50,10 @@ export function prometheusConfig(
         job_name: 'certificates',
         static_configs: secured.map((name) => target(`/certificate/${name}`, name, probed)),
       },
+      {
+        job_name: 'node',
+        static_configs: expressions.some(watchesTimers) ? [exporter] : [],
+      },
     ],
   };
 }
@@ -53,6 +62,8 @@ const ofMembers = (expressions: readonly string[]): Matcher[] =>
   matchersFor(expressions, /^(?:up$|etcd_|grpc_)/).filter((each) => !isOfAnotherJob(each));
 
 const ofProbes = (expressions: readonly string[]): Matcher[] => matchersFor(expressions, /^probe_/);
+
+const ofNode = (expressions: readonly string[]): Matcher[] => matchersFor(expressions, ofTimers);
 
 function memberLabels(setup: Setup, expressions: readonly string[], name: string, cluster: string) {
   const job = 'etcd';
@@ -65,6 +76,9 @@ function memberLabels(setup: Setup, expressions: readonly string[], name: string
 const probeLabels = (expressions: readonly string[]) =>
   targetLabels(ofProbes(expressions), { job: 'certificates' }, {});
 
+const nodeLabels = (expressions: readonly string[]) =>
+  targetLabels(ofNode(expressions), { job: 'node' }, {});
+
 /** Finds a condition on a label that members lack in a run with these rules, and the value that they have instead. */
 export function unmatchedLabels(expressions: readonly string[]) {
   const targets = [
@@ -72,6 +86,7 @@ export function unmatchedLabels(expressions: readonly string[]) {
       (setup) => [ofMembers, memberLabels(setup, expressions, 'm1', drilled)] as const,
     ),
     [ofProbes, probeLabels(expressions)] as const,
+    [ofNode, nodeLabels(expressions)] as const,
   ];
   return (expr: string): { readonly matcher: Matcher; readonly actual: string } | undefined =>
     targets.flatMap(([matchersIn, labels]) =>

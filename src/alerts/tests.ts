@@ -1,5 +1,6 @@
 import { hasOffset, metricOf, neededMetrics, operationsAround, watchedMetrics } from './promql.ts';
 import type { Rule } from './read-rules.ts';
+import { absentTimers, lastSuccess, type TimerFault } from './timers.ts';
 
 /**
  * One run that tests alert rules. `steps` are the ids of the steps in which something is wrong; without them, it is while a
@@ -10,6 +11,7 @@ export interface AlertTest {
   readonly drill: string;
   readonly set?: readonly string[];
   readonly cluster?: readonly string[];
+  readonly timers?: TimerFault;
   /** The parameter for the length of the fault, which depends on the rules. */
   readonly lasts?: 'hold' | 'lifetime';
   readonly steps?: readonly string[];
@@ -91,6 +93,20 @@ export const alertTests: readonly AlertTest[] = [
     after: 'the certificates were about to expire',
     during: 'the certificates expired',
     moves: /cert.*expir/,
+  }),
+  fault('timers-stopped', 'steady-state', {
+    timers: 'stopped',
+    steps: ['timers'],
+    after: 'the last backup became 8 days old, and the last rehearsal 100',
+    during: 'the last backup was 8 days old, and the last rehearsal 100',
+    moves: lastSuccess,
+  }),
+  fault('timers-missing', 'steady-state', {
+    timers: 'missing',
+    steps: ['timers'],
+    after: 'the metrics of backups and rehearsals vanished',
+    during: 'backups and rehearsals had no metrics',
+    moves: /^absent\(drill_/,
   }),
   calm('quiet', 'steady-state', 'nothing is wrong', 13 * minute, ['hold=10m']),
   {
@@ -174,7 +190,10 @@ export const mustBeSilent = (
 export function metricsOf(expr: string): string[] {
   const watched = watchedMetrics(expr);
   const metrics = testsThatMove(watched).length > 0 ? watched : neededMetrics(expr);
-  return metrics.map((name) => (name === isLeader && !watchesChanges(expr) ? hasLeader : name));
+  return [
+    ...metrics.map((name) => (name === isLeader && !watchesChanges(expr) ? hasLeader : name)),
+    ...absentTimers(expr),
+  ];
 }
 
 /** Otherwise, a rule about who leads asks whether there is a leader. */

@@ -9,7 +9,7 @@ import type { RunFlags } from './run-flags.ts';
 /** How `--alerts` evaluates these rules. Throws if Prometheus refuses them, for example because of a template. */
 export async function alertsPlan(
   rules: RuleFile,
-  flags: Pick<RunFlags, 'prometheus' | 'clear-within'>,
+  flags: Pick<RunFlags, 'prometheus' | 'clear-within' | 'backup-timers'>,
   engine: Engine | undefined,
   announce: Announce,
 ): Promise<AlertsPlan> {
@@ -19,5 +19,6 @@ export async function alertsPlan(
     rules,
     prometheus,
     clearWithinMs: flags['clear-within'] ?? clearsWithinMs(rules.alerts),
+    timers: flags['backup-timers'],
   };
 }

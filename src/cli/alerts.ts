@@ -188,6 +188,7 @@ function wordsFor(
     test.drill,
     ...set.flatMap((each) => ['--set', each]),
     ...[...patient, ...(test.cluster ?? [])].flatMap((each) => ['--cluster', each]),
+    ...(test.timers === undefined ? [] : ['--backup-timers', test.timers]),
     ...(flags.etcd === undefined ? [] : ['--etcd', flags.etcd]),
     ...(flags.prometheus === undefined ? [] : ['--prometheus', flags.prometheus]),
     ...(clear === undefined ? [] : ['--clear-within', `${clear}ms`]),

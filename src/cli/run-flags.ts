@@ -1,3 +1,4 @@
+import { timerFaults } from '../alerts/timers.ts';
 import { defaultEtcdVersion } from '../docker/images/etcd-versions.ts';
 import { type FlagTable, type FlagValues, inGroup } from './flags.ts';
 import { flag } from './flag.ts';
@@ -39,6 +40,11 @@ export const prometheusFlags = {
 const alertFlags = {
   alerts: flag.text('FILE', 'Evaluate these alert rules, and show when they fired'),
   'only-alert': flag.list('NAME', 'Show and wait for only the rules of this name'),
+  'backup-timers': {
+    kind: 'choice',
+    choices: timerFaults,
+    help: 'Show the rules such timers of backups and rehearsals',
+  },
   ...prometheusFlags,
 } as const satisfies FlagTable;
 

@@ -55,7 +55,13 @@ export function withAlerts(
       );
       await stage.step(withRole('added', 'Evaluate the alert rules'), () => stage.load.run(before));
       try {
-        await timeline(stage);
+        if (alerts.timers === undefined) await timeline(stage);
+        else {
+          recording.setTimers(alerts.timers);
+          const title = `Report the timers of backups as ${alerts.timers}`;
+          await stage.step({ id: 'timers', ...withRole('added', title) }, () => timeline(stage));
+          recording.setTimers(undefined);
+        }
         const clear = { id: 'clear', ...withRole('added', 'Wait until the alerts have cleared') };
         await stage.step(clear, () => recording.cleared(alerts.clearWithinMs));
       } finally {

@@ -1,0 +1,59 @@
+/** What a timer runs: `drill backup` or `drill rehearse`. */
+export type Job = 'backup' | 'rehearsal';
+
+export interface JobSuccess {
+  readonly endedMs: number;
+  readonly durationMs: number;
+  readonly sizeBytes: number;
+  readonly revision: number;
+}
+
+export interface JobEnd {
+  readonly job: Job;
+  /** Tells the jobs of one host apart. */
+  readonly name: string;
+  readonly exitCode: number;
+  readonly success?: JobSuccess | undefined;
+}
+
+/** The text of a metrics file after a job. It keeps the lines of `before` that the job has no new value for. */
+export function jobMetrics(end: JobEnd, before = ''): string {
+  const lines = before.split('\n').filter((line) => line.trim() !== '');
+  const gauges = gaugesOf(end, new Set(lines.map(metricIn)));
+  const kept = lines.filter((line) => gauges.every(({ metric }) => metric !== metricIn(line)));
+  const fresh = gauges.flatMap(({ metric, help, value }) => [
+    `# HELP ${metric} ${help}`,
+    `# TYPE ${metric} gauge`,
+    `${metric}{name="${escaped(end.name)}"} ${value}`,
+  ]);
+  return [...kept, ...fresh, ''].join('\n');
+}
+
+const metricIn = (line: string): string => /^(?:# \w+ )?(\w+)/.exec(line)?.[1] ?? '';
+
+function gaugesOf({ job, exitCode, success }: JobEnd, known: ReadonlySet<string>) {
+  const gauge = (name: string, help: string, value: number) => ({
+    metric: `drill_${job}_${name}`,
+    help,
+    value,
+  });
+  const code = gauge('exit_code', `Exit code of the last ${job}.`, exitCode);
+  const time = gauge(
+    'last_success_timestamp_seconds',
+    `When the last successful ${job} ended; 0 if there was none.`,
+    Math.floor((success?.endedMs ?? 0) / 1000),
+  );
+  // Without the 0, a job that never worked would hide behind the jobs of other clusters.
+  if (success === undefined) return known.has(time.metric) ? [code] : [time, code];
+  const seconds = Math.round(success.durationMs) / 1000;
+  return [
+    time,
+    gauge('duration_seconds', `How long the last successful ${job} took.`, seconds),
+    gauge('size_bytes', 'Size of its snapshot.', success.sizeBytes),
+    gauge('revision', 'Revision of its snapshot.', success.revision),
+    code,
+  ];
+}
+
+const escaped = (value: string): string =>
+  value.replaceAll(/["\\]/g, '\\$&').replaceAll('\n', '\\n');
