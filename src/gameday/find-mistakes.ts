@@ -1,6 +1,7 @@
 import { Cron } from 'croner';
 import { numberOf } from '../alerts/prometheus.ts';
 import { comparisonOf } from '../alerts/promql.ts';
+import { readAge } from '../backup/take/read-retention.ts';
 import { requirePossible } from '../cluster/external/guard-faults.ts';
 import { parseEtcdRequest } from '../docker/images/etcd-request.ts';
 import { requireBinaries } from '../docker/images/from-directory.ts';
@@ -159,7 +160,7 @@ const within = (around: Fields, mistakes: readonly Mistake[]): Mistake[] =>
   mistakes.map(({ at, problem }) => ({ at: [...around, ...at], problem }));
 
 async function mistakesIn(stage: Stage): Promise<Mistake[]> {
-  const { drill, fault, exercise, rehearse, etcd, set = {} } = stage;
+  const { drill, fault, exercise, rehearse, etcd, keep, set = {} } = stage;
   const found = [
     ...uselessFields(stage),
     ...literalFolder('backup', stage.backup),
@@ -175,6 +176,7 @@ async function mistakesIn(stage: Stage): Promise<Mistake[]> {
   if (etcd !== undefined && rehearse === undefined)
     found.push({ at: ['etcd'], problem: '`etcd` has no effect without `rehearse`. Remove it.' });
   else if (etcd !== undefined) check(['etcd'], () => parseEtcdRequest(etcd));
+  if (keep !== undefined) check(['keep'], () => readAge('keep:', keep));
   if (exercise !== undefined) check(['exercise'], () => exerciseOf(exercise));
   if (fault !== undefined) {
     check(['fault'], () => requirePossible(faultNamed(fault), []));

@@ -68,6 +68,8 @@ export const stage = z
     drill: text.optional().describe('A drill that works on running clusters'),
     fault: text.optional().describe('A fault to inject by hand'),
     backup: text.optional().describe('Take a backup into this folder'),
+    keep: text.optional().describe('backup: then remove backups older than this, such as 7d'),
+    keepLast: z.int().min(1).optional().describe('backup: then remove all but this many backups'),
     rehearse: text
       .optional()
       .describe('Restore the newest backup of this folder in a private cluster'),
@@ -171,7 +173,10 @@ export const planSchema = z.strictObject({
         webhook: text.describe(
           'An address for `{"text": …}`; `${NAME}` is an environment variable',
         ),
-        on: z.array(z.enum(['start', 'stop', 'end'])).default(['start', 'stop', 'end']),
+        on: z
+          .array(z.enum(['start', 'stop', 'end', 'failure']))
+          .default(['start', 'stop', 'end'])
+          .describe('`failure` is the end of a day that did not pass'),
       }),
     )
     .default([])

@@ -149,7 +149,7 @@ export function problemWith(act: () => unknown): string | undefined {
 
 const fieldsOf = {
   fault: ['set', 'target', 'for'],
-  backup: [],
+  backup: ['keep', 'keepLast'],
   rehearse: [],
   exercise: ['for'],
   pause: ['for'],
@@ -158,12 +158,12 @@ const fieldsOf = {
 /** Fields that change nothing, because they belong to another kind of stage. */
 export function uselessFields(stage: Stage): Mistake[] {
   const kind = (Object.keys(fieldsOf) as (keyof typeof fieldsOf)[]).find((each) => each in stage);
-  if (kind === undefined) return [];
+  if (kind === undefined) return unused('drill', stage, fieldsOf.backup);
   const useful: readonly string[] = fieldsOf[kind];
   return unused(
     kind,
     stage,
-    ['set', 'target', 'for'].filter((field) => !useful.includes(field)),
+    ['set', 'target', 'for', ...fieldsOf.backup].filter((field) => !useful.includes(field)),
   );
 }
 

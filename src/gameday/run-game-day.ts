@@ -89,7 +89,7 @@ export async function runGameDay(
   let page: Awaited<ReturnType<typeof openPage>> | undefined;
 
   const told: Promise<void>[] = [];
-  const tell = (on: 'start' | 'stop' | 'end', text: string): void => {
+  const tell = (on: 'start' | 'stop' | 'end' | 'failure', text: string): void => {
     const telling = notify(plan, on, `Game day "${plan.name}" ${text}`, process.env);
     told.push(
       telling.then((all) =>
@@ -177,7 +177,7 @@ export async function runGameDay(
   save({ ...day, endedMs });
   await started.disposeAsync();
   const why = day.reason === undefined ? '' : `: ${day.reason}`;
-  tell('end', `${day.state}${why.replace(/\.$/, '')}.`);
+  tell(day.state === 'passed' ? 'end' : 'failure', `${day.state}${why.replace(/\.$/, '')}.`);
   // The report names the receivers that were not told.
   await Promise.all(told);
   writeReport({ ...day, endedMs }, folder, output, print);

@@ -23,7 +23,7 @@ export async function wordsOf(stage: Stage, place: Place): Promise<string[]> {
   }
   // A plan could not accept that data of the v2 API is missing, and no stage touches it.
   if (backup !== undefined)
-    return ['backup', '--on', place.cluster, '--to', backup, '--without-v2'];
+    return ['backup', '--on', place.cluster, '--to', backup, '--without-v2', ...keepFlags(stage)];
   return rehearsalWords(await requireNewest(rehearse, place, place.isOwn), stage, place);
 }
 
@@ -57,6 +57,11 @@ function rehearsalWords({ path, manifest }: KeptBackup, stage: Stage, place: Pla
   const version = etcd === undefined ? [] : [`--etcd=${etcd}`];
   return ['rehearse', path, ...quota, ...version, ...outputFlag(place)];
 }
+
+const keepFlags = ({ keep, keepLast }: Stage): string[] => [
+  ...(keep === undefined ? [] : [`--keep=${keep}`]),
+  ...(keepLast === undefined ? [] : [`--keep-last=${keepLast}`]),
+];
 
 const clusterFlags = ({ cluster, backup }: Place): string[] => [
   '--yes',

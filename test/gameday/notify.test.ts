@@ -46,6 +46,17 @@ test('what people write calls nobody', async () => {
   expect(received).toEqual([{ text: 'Stopped by &lt;!channel&gt;␊&amp; co' }]);
 });
 
+test.for([
+  ['failure', 'end', 0],
+  ['failure', 'failure', 1],
+  ['end', 'failure', 1],
+] as const)('who asks for the %s is told of the %s %i times', async ([asked, occasion, times]) => {
+  received.length = 0;
+  const told = { ...plan(), notify: [{ webhook: `http://${host}/ok`, on: [asked] }] };
+  expect(await notify(told, occasion, 'x', {})).toEqual([]);
+  expect(received).toHaveLength(times);
+});
+
 test('says who was not told, without the secret part of the address', async () => {
   const untold = await notify(plan(`http://${host}/gone`, '${HOOK}'), 'stop', 'x', {});
   expect(untold.map(({ problem }) => problem)).toEqual([

@@ -620,3 +620,13 @@ test('after a restore during the day, rehearses the backup of the new cluster', 
   expect(place.targets).toMatchObject([{ address: members[0]?.endpoint }]);
   expect((await wordsOf({ rehearse: folder.path }, place)).join(' ')).toContain(restored);
 });
+
+test('a backup stage removes old backups only if the plan says so', async () => {
+  using folder = temporaryFolder();
+  const wordsFor = (more: object) => wordsOf({ backup: 'b', ...more }, placeIn(folder.path));
+  expect((await wordsFor({})).join(' ')).not.toContain('--keep');
+  expect((await wordsFor({ keep: '7d', keepLast: 3 })).slice(-2)).toEqual([
+    '--keep=7d',
+    '--keep-last=3',
+  ]);
+});

@@ -76,7 +76,9 @@ test('days of one name that begin together have a report each, with who was not 
   onTestFinished(() => void vi.useRealTimers());
   const clusters = ['a.yaml', 'b.yaml'];
   const days = clusters.map((name) => {
-    const notify = [{ webhook: '${DRILL_TEST_NOT_SET}', on: ['end'] }];
+    const notify = [
+      { webhook: '${DRILL_TEST_NOT_SET}', on: [name === 'a.yaml' ? 'end' : 'failure'] },
+    ];
     return run({ cluster: join(folder.path, name), notify }, folder.path);
   });
   await Promise.all(days);

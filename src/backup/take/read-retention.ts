@@ -9,16 +9,17 @@ const unitMs = new Map([
 
 /** Reads `--keep 7d` and `--keep-last 5`. */
 export const readRetention = (keep: string | undefined, last: string | undefined): Retention => ({
-  ...(keep !== undefined && { withinMs: readAge(keep) }),
+  ...(keep !== undefined && { withinMs: readAge('--keep', keep) }),
   ...(last !== undefined && { last: readCount(last) }),
 });
 
-function readAge(text: string): number {
+/** `name` is that of the flag or field. */
+export function readAge(name: string, text: string): number {
   const [, amount, unit = ''] = /^(\d+)([a-z])$/.exec(text) ?? [];
   const factor = unitMs.get(unit);
   if (factor === undefined || Number(amount) === 0)
     throw new DrillError(
-      `\`--keep ${text}\` is not an age: expected a number with \`h\`, \`d\` or \`w\`, for example 7d.`,
+      `\`${name} ${text}\` is not an age: expected a number with \`h\`, \`d\` or \`w\`, for example 7d.`,
     );
   return Number(amount) * factor;
 }
