@@ -21,7 +21,10 @@ const withinMs = 4000;
  * healthy neighbour without load. `/certificate/m1` has what blackbox_exporter says about its certificate, and
  * `/timers` what `timers` returns.
  */
-export async function serveMetrics(targets: Targets, timers = (): string => ''): Promise<MetricsServer> {
+export async function serveMetrics(
+  targets: Targets,
+  timers = (): string => '',
+): Promise<MetricsServer> {
   const before = new Map<string, string>();
   const members = [...targets.keys()];
   const first = new Map<string, { readonly start: string; readonly changes: number }>();

@@ -1,5 +1,4 @@
 import { resolve } from 'node:path';
-import { newestBackup } from '../backup/take/newest-backup.ts';
 import { removeLeftovers } from '../backup/take/part-files.ts';
 import { readRetention } from '../backup/take/read-retention.ts';
 import { backupsIfAny, rotate } from '../backup/take/rotate.ts';
@@ -8,6 +7,7 @@ import { openClient } from '../etcd/client.ts';
 import { exitCode } from '../lib/errors.ts';
 import { accessFlags, on, readTargets } from './access.ts';
 import { reportAndRotate } from './backup/report-and-rotate.ts';
+import { type JobResult, unattended, unattendedFlags } from './backup/unattended.ts';
 import { missingV2Keys } from './backup/v2-keys.ts';
 import { command, json } from './command.ts';
 import { interruptSignal } from './interrupt.ts';
@@ -15,22 +15,26 @@ import { privateFolder } from '../lib/private-folder.ts';
 import { writableFolder } from './writable-folder.ts';
 import { print, say, warnings } from './screen.ts';
 import { flag } from './flag.ts';
+import type { FlagValues } from './flags.ts';
+
+const backupFlags = {
+  endpoints: flag.text(
+    'HOST:PORT,...',
+    'Ask these members in turn until one serves a good snapshot',
+  ),
+  on,
+  to: flag.text('DIR', 'Write the backup and its manifest to DIR', { required: true }),
+  'from-survivor': flag.switch('Back up a member whose cluster has lost its quorum'),
+  keep: flag.text('AGE', 'Then remove backups older than AGE, for example 36h, 7d or 4w'),
+  'keep-last': flag.text('N', 'Then remove all but the newest N backups'),
+  'without-v2': flag.switch('Accept that a backup lacks the data of the v2 API'),
+  json,
+  ...unattendedFlags,
+  ...accessFlags,
+} as const;
 
 export default command({
-  flags: {
-    endpoints: flag.text(
-      'HOST:PORT,...',
-      'Ask these members in turn until one serves a good snapshot',
-    ),
-    on,
-    to: flag.text('DIR', 'Write the backup and its manifest to DIR', { required: true }),
-    'from-survivor': flag.switch('Back up a member whose cluster has lost its quorum'),
-    keep: flag.text('AGE', 'Then remove backups older than AGE, for example 36h, 7d or 4w'),
-    'keep-last': flag.text('N', 'Then remove all but the newest N backups'),
-    'without-v2': flag.switch('Accept that a backup lacks the data of the v2 API'),
-    json,
-    ...accessFlags,
-  },
+  flags: backupFlags,
   examples: {
     'backup --endpoints 10.0.0.1:2379,10.0.0.2:2379 --to /backups --keep 7d':
       'Back up a cluster, and keep the backups of a week',
@@ -43,46 +47,43 @@ export default command({
     0: 'The backup was taken and verified',
     1: 'A snapshot was rejected, members differ, the revision went back, or the backup has a flaw; no older backup was removed',
     2: 'A survivor was backed up, but members that did not answer may have newer data; or the cluster has data of the v2 API',
-    3: 'The backup could not be taken, or old ones could not be removed',
+    3: 'The backup could not be taken, old ones could not be removed, or the metrics file or the webhook is unusable',
   },
-  run: async (flags) => {
-    const retention = readRetention(flags.keep, flags['keep-last']);
-    const targets = await readTargets(flags, process.env);
-    const folder = writableFolder(resolve(flags.to), '--to', privateFolder);
-    const signal = interruptSignal({
-      doing: 'removing the incomplete backup',
-      left: 'a backup in an hour or later removes the incomplete one',
-    });
-    const clients = targets.map((target) => openClient(target));
-    try {
-      await removeLeftovers(folder, Date.now());
-      // Read first: another job may save a later revision meanwhile.
-      const earlier = await backupsIfAny(folder);
-      const now = () => new Date();
-      const warn = (message: string): void => void warnings.write(`drill: ${message}\n`);
-      const backup = await takeFromAny(clients, { folder, now, signal }, warn, {
-        isSurvivor: flags['from-survivor'],
-        savesRejected: true,
-      });
-      // k3s serves only gRPC on its client port, and Kubernetes has no use for the v2 API.
-      const mayHaveV2 = /^3\.[0-5]\./.test(backup.manifest.etcdVersion) && !backup.isOfKubernetes;
-      const asked = flags['without-v2'] ? [] : [...targets, ...backup.answering];
-      const missing = await missingV2Keys(asked, mayHaveV2);
-      if (missing) warn(missing.message);
-      const rotateNow = async (removed: string[]): Promise<string[]> => {
-        signal.throwIfAborted();
-        return rotate(folder, backup, retention, Date.now(), warn, removed);
-      };
-      const previous = newestBackup(earlier, Date.now(), backup.manifest.clusterId);
-      await reportAndRotate(
-        { ...backup, previous },
-        flags.json,
-        rotateNow,
-        flags.json ? print : say,
-      );
-      return missing?.isCertain ? exitCode.inconclusive : exitCode.held;
-    } finally {
-      for (const client of clients) await client[Symbol.asyncDispose]();
-    }
-  },
+  run: (flags) => unattended('backup', flags, () => backUp(flags)),
 });
+
+async function backUp(flags: FlagValues<typeof backupFlags>): Promise<JobResult> {
+  const retention = readRetention(flags.keep, flags['keep-last']);
+  const targets = await readTargets(flags, process.env);
+  const folder = writableFolder(resolve(flags.to), '--to', privateFolder);
+  const signal = interruptSignal({
+    doing: 'removing the incomplete backup',
+    left: 'a backup in an hour or later removes the incomplete one',
+  });
+  const clients = targets.map((target) => openClient(target));
+  try {
+    await removeLeftovers(folder, Date.now());
+    // Read first: another job may save a later revision meanwhile.
+    const earlier = await backupsIfAny(folder);
+    const now = () => new Date();
+    const warn = (message: string): void => void warnings.write(`drill: ${message}\n`);
+    const backup = await takeFromAny(clients, { folder, now, signal }, warn, {
+      isSurvivor: flags['from-survivor'],
+      savesRejected: true,
+    });
+    // k3s serves only gRPC on its client port, and Kubernetes has no use for the v2 API.
+    const mayHaveV2 = /^3\.[0-5]\./.test(backup.manifest.etcdVersion) && !backup.isOfKubernetes;
+    const asked = flags['without-v2'] ? [] : [...targets, ...backup.answering];
+    const missing = await missingV2Keys(asked, mayHaveV2);
+    if (missing) warn(missing.message);
+    const rotateNow = async (removed: string[]): Promise<string[]> => {
+      signal.throwIfAborted();
+      return rotate(folder, backup, retention, Date.now(), warn, removed);
+    };
+    await reportAndRotate({ ...backup, earlier }, flags.json, rotateNow, flags.json ? print : say);
+    if (missing?.isCertain) return { exitCode: exitCode.inconclusive, cause: missing.message };
+    return { exitCode: exitCode.held, snapshot: backup.manifest };
+  } finally {
+    for (const client of clients) await client[Symbol.asyncDispose]();
+  }
+}

@@ -122,7 +122,7 @@ function givenWords(
   const options = flags.map((name) => [name, { type: isSwitch(name) ? 'boolean' : 'string' }]);
   // There are no short flags, so `-a.yaml` after `--on` is its value.
   const isValue = (word: string, before = ''): boolean =>
-    /^-[^-]/.test(word) && flags.some((name) => before === `--${name}` && !isSwitch(name));
+    /^-(?!-)/.test(word) && flags.some((name) => before === `--${name}` && !isSwitch(name));
   const marked = words.map((word, index) => {
     if (isText(word) || isValue(word, words[index - 1])) return `${textMark}${word}`;
     const negated = /^--no-(.+)/.exec(word)?.[1] ?? '';

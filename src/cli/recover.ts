@@ -1,4 +1,6 @@
 import { resolve } from 'node:path';
+import { backupPath } from '../backup/packed/content-path.ts';
+import { unpacked } from '../backup/packed/unpacked.ts';
 import { isBeingDeleted } from '../backup/recover/being-deleted.ts';
 import { readCurrent } from '../backup/recover/current-keys.ts';
 import { clusterIdOf, currentVoter } from '../backup/recover/current-voter.ts';
@@ -40,7 +42,7 @@ const flags = {
     mayBeEmpty: true,
   }),
   revision: flag.integer({ min: 1, max: 1e15 }, 'Compare with the keys at this revision'),
-  from: flag.text('FILE', 'Compare with the keys in this backup'),
+  from: flag.text('FILE', 'Compare with the keys in this backup; - is a pipe'),
   changed: flag.switch('Write back keys that have another value now, too'),
   since: flag.integer({ min: 1, max: 1e15 }, 'List changes since this revision'),
   'without-lease': flag.switch('Write back keys that had a lease, too, such as locks'),
@@ -160,6 +162,7 @@ async function list(client: EtcdClient, given: Flags): Promise<void> {
 
 async function recover(client: EtcdClient, given: Flags): Promise<number> {
   const prefix = Buffer.from(given.prefix);
+  await using _copy = given.from === undefined ? undefined : await unpacked(backupPath(given.from));
   const { revision, keys, backup } = await earlierKeys(client, given, prefix);
   const current = await readCurrent(client, prefix);
   const doubts = backup ? await requireSameKeyspace(client, backup, current, given) : [];
@@ -200,7 +203,7 @@ async function recover(client: EtcdClient, given: Flags): Promise<number> {
 /** The keys to compare with, from a backup or from an old revision. */
 async function earlierKeys(client: EtcdClient, given: Flags, prefix: Buffer) {
   if (given.from !== undefined) {
-    const path = resolve(given.from);
+    const path = backupPath(given.from);
     const { summary, manifest } = await verifyBackup(path, {
       skipHashCheck: given['skip-hash-check'],
     });

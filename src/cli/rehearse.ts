@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { unpacked } from '../backup/packed/unpacked.ts';
 import { chooseImage } from '../backup/rehearse/choose-image.ts';
 import { findNextMinor } from '../backup/rehearse/next-minor.ts';
 import { hasOnlyOwnKeys, onlyOwnKeys } from '../backup/rehearse/only-own-keys.ts';
@@ -16,8 +17,11 @@ import { printSteps } from '../docker/setup/print-steps.ts';
 import { privateFolder } from '../lib/private-folder.ts';
 import { drillVersion } from '../lib/version.ts';
 import { createReporters, defaultReporters } from '../report/formats/create.ts';
+import { readResult } from '../report/matrix/results.ts';
 import { runDrill } from '../run/run-drill.ts';
 import { kubernetesLines } from './backup/kubernetes-lines.ts';
+import { ageCheck } from './backup/name-backup.ts';
+import { type JobResult, unattended } from './backup/unattended.ts';
 import { command } from './command.ts';
 import { commandLine } from './command-line.ts';
 import { interruptSignal } from './interrupt.ts';
@@ -33,17 +37,20 @@ import { screen } from './screen.ts';
 
 export default command({
   flags: rehearseFlags,
-  examples: { 'rehearse backup.db --etcd 3.5.35': 'Restore on three members of etcd 3.5.35' },
+  examples: {
+    'rehearse backup.db --etcd 3.5.35': 'Restore on three members of etcd 3.5.35',
+    'rehearse /backups --max-age 26h': 'Restore the newest backup, which must be of last night',
+  },
   notes: [etcdSources],
   exitCodes: {
     0: 'The backup restores',
-    1: 'The restored cluster differs from the backup',
-    2: 'Inconclusive, for example because the backup has no keys, or its etcd is not available',
+    1: 'The restored cluster differs from the backup, or the backup is older than `--max-age`',
+    2: 'Inconclusive, for example because the backup has no keys, its etcd is not available, or `--max-age` meets an unknown age',
     3: 'The backup was rejected, or the rehearsal could not run',
   },
   run: async (flags) => {
     try {
-      return await run(flags);
+      return await unattended('rehearsal', flags, () => run(flags));
     } catch (error) {
       const { reportUnstarted } = await import('./report-failure.ts');
       const { reporter, output, etcd } = flags;
@@ -60,7 +67,8 @@ export default command({
   },
 });
 
-async function run(flags: RehearseFlags): Promise<number> {
+async function run(flags: RehearseFlags): Promise<JobResult> {
+  const requireRecent = ageCheck(flags);
   const settled = await settleRehearsal(flags, process.env);
   const { path, prefixDepth, members, output } = settled;
   const reporter = createReporters(
@@ -72,10 +80,13 @@ async function run(flags: RehearseFlags): Promise<number> {
     },
   );
   const announce = printSteps(process.stderr);
-  const snapshot = await announce('read the file', () =>
-    openSnapshot(path, { prefixDepth, skipHashCheck: flags['skip-hash-check'] }),
-  );
-  const manifest = await readManifest(path);
+  await using copies = new AsyncDisposableStack();
+  const snapshot = await announce('read the file', async () => {
+    copies.use(await unpacked(path));
+    return openSnapshot(path, { prefixDepth, skipHashCheck: flags['skip-hash-check'] });
+  });
+  const manifest = await readManifest(path, flags.manifest);
+  requireRecent(path, manifest);
   const engine = withNetwork(await ensureEngine({ env: process.env, announce }), flags);
   const toolbox = await ensureToolbox({ engine, announce });
   const release = releaseOf({ summary: snapshot, ...(manifest && { manifest }) }, snapshot.members);
@@ -120,5 +131,7 @@ async function run(flags: RehearseFlags): Promise<number> {
     interrupt: interruptSignal(),
   });
   reporter.onDone?.();
-  return exitCode;
+  if (exitCode === 0) return { exitCode, snapshot };
+  const headline = (await readResult(folder))?.json.headline ?? 'It has no result.';
+  return { exitCode, cause: `${headline} See ${join(folder, 'report.html')}` };
 }

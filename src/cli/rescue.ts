@@ -1,3 +1,5 @@
+import { standardInput } from '../backup/packed/content-path.ts';
+import { unpacked } from '../backup/packed/unpacked.ts';
 import { copyCluster } from '../backup/rescue/copy-cluster.ts';
 import { findEtcd } from '../backup/rescue/replay/find-etcd.ts';
 import { examine, listDeletions, rescue, type Surroundings } from '../backup/rescue/rescue.ts';
@@ -22,7 +24,7 @@ const flags = {
   folders: flag.arguments('FOLDER', 'Copies of the data folders of the members'),
   on: flag.text('FILE', 'Read the members in this file of `drill attach --save`'),
   to: flag.text('DIR', 'Write the backup to DIR, and use the backups there', { required: true }),
-  backup: flag.list('PATH', 'Also use this backup, or the backups in this folder'),
+  backup: flag.list('PATH', 'Also use this backup, those in this folder, or with - a pipe'),
   'wal-dir': flag.list('FOLDER=DIR', 'Read the log of the member in FOLDER from DIR'),
   until: flag.integer({ min: 1, max: Number.MAX_SAFE_INTEGER }, 'Stop the replay at this revision'),
   deletions: flag.switch('Only list the large deletions in the log, with their revisions'),
@@ -100,7 +102,10 @@ async function perform(given: Given, work: string, signal: AbortSignal): Promise
   const copies = withUniqueNames(copied, folders);
   const sources = [...copies, ...folders];
   const revision = given.deletions ? 'oldest' : (until ?? Infinity);
-  const examined = await examine(sources, [to, ...given.backup], revision, surroundings);
+  const backups = given.backup.map((path) => (path === '-' ? standardInput : path));
+  await using named = new AsyncDisposableStack();
+  for (const path of backups) named.use(await unpacked(path));
+  const examined = await examine(sources, [to, ...backups], revision, surroundings);
   const members = memberRows(examined, new Map(copies.map(({ name, state }) => [name, state])));
   if (!given.json) say(...tableLines(members), '');
   if (given.deletions) {

@@ -3,6 +3,8 @@ import type { EtcdImage } from '../docker/engine.ts';
 import type { RehearsalPlan } from '../backup/rehearse/rehearsal-drill.ts';
 import { usualPrefixDepth } from '../backup/snapshot/open-snapshot.ts';
 import { accessFlags, on, readCredentials, readTargets } from './access.ts';
+import { backupFlags, namedBackup } from './backup/name-backup.ts';
+import { unattendedFlags } from './backup/unattended.ts';
 import { commandLine } from './command-line.ts';
 import { type FlagTable, type FlagValues, inGroup } from './flags.ts';
 import { skipHashCheck } from './restore/restore-flags.ts';
@@ -11,7 +13,7 @@ import { writableFolder } from './writable-folder.ts';
 import { flag } from './flag.ts';
 
 export const rehearseFlags = {
-  file: { kind: 'argument', required: true, help: 'A snapshot file' },
+  ...backupFlags,
   'skip-hash-check': skipHashCheck,
   timeout: { kind: 'duration', help: 'Abort a rehearsal that takes longer', default: '30m' },
   'compare-endpoints': flag.text(
@@ -48,6 +50,7 @@ export const rehearseFlags = {
     reporter: runFlags.reporter,
     output: { ...runFlags.output, default: 'reports' },
   }),
+  ...unattendedFlags,
   ...accessFlags,
 } as const satisfies FlagTable;
 
@@ -70,7 +73,7 @@ export async function settleRehearsal(
   const { 'compare-endpoints': endpoints } = flags;
   const isCompared = [endpoints, flags.on, flags['discovery-srv']].some((one) => one !== undefined);
   return {
-    path: resolve(flags.file),
+    path: await namedBackup(flags),
     members: flags.members,
     quotaBytes: flags.quota,
     prefixDepth: flags['prefix-depth'],

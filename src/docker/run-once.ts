@@ -88,10 +88,11 @@ async function runAttached(
 ): Promise<OneShotEnd> {
   const printed = await container.attach({ stream: true, stdout: true, stderr: true, abortSignal });
   const ended = async (): Promise<number> => {
-    await container.start({ abortSignal });
-    const end = (await container
+    // Asked first, because a program may end at once.
+    const removed = container
       .wait({ condition: 'removed', abortSignal })
-      .catch(unlessRemoved)) as { StatusCode: number } | undefined;
+      .catch(unlessRemoved) as Promise<{ StatusCode: number } | undefined>;
+    const [end] = await Promise.all([removed, container.start({ abortSignal })]);
     return end?.StatusCode ?? -1;
   };
   const [status, output] = await Promise.all([ended(), text(printed)]);

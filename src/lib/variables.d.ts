@@ -18,6 +18,10 @@ interface Variables {
   ETCDCTL_PASSWORD?: string | undefined;
   /** The password of the user in a cluster file. For `--user`, it overrides `ETCDCTL_PASSWORD` */
   DRILL_PASSWORD?: string | undefined;
+  /** The address of the webhook to which `backup` and `rehearse` report a failure */
+  DRILL_WEBHOOK?: string | undefined;
+  /** The folder in which drill unpacks a backup; default `/tmp` */
+  TMPDIR?: string | undefined;
   /** If set, drill neither installs nor starts Docker, and installs no system packages */
   DRILL_NO_SETUP?: string | undefined;
   /** How drill spells itself in the commands that it prints. Its launchers set it */

@@ -5,7 +5,7 @@ import type { Step } from './step.ts';
 /** The steps as a script for this machine, one host after another. `comments` come first. */
 export function scriptOf(comments: readonly string[], steps: readonly Step[]): string[] {
   const body = steps.flatMap(stepLines);
-  const usesSudo = body.some((line) => line.startsWith('ssh '));
+  const usesSudo = body.some((line) => /(?:^|\| )ssh /.test(line));
   return [
     '#!/bin/sh',
     ...comments.map(comment),

@@ -5,6 +5,7 @@ import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import pTimeout from 'p-timeout';
+import { contentPath, copyOf } from '../backup/packed/content-path.ts';
 import { runOnHost } from '../cluster/external/ssh.ts';
 import type { CommandResult, Session } from '../cluster/session.ts';
 import { quoted } from '../lib/advice.ts';
@@ -34,13 +35,16 @@ export function sshShell(host: string, session?: Session): Shell {
       if (input === undefined)
         return outputOf(host, await session.run(`set -e; ${script}`, withinMs));
       const child = runOnHost(host, `sh -ec ${quoted(script)}`);
-      return outputOf(host, await endOf(child, createReadStream(input), host, withinMs));
+      return outputOf(
+        host,
+        await endOf(child, createReadStream(contentPath(input)), host, withinMs),
+      );
     },
     print: ({ script, input }) =>
       input === undefined
         ? withHereDocument(`ssh ${quoted(host)} $SUDO sh -e`, script)
         : // The script passes through two shells.
-          `ssh ${quoted(host)} $SUDO sh -ec ${quoted(quoted(script))} <${quoted(input)}`,
+          withInput(`ssh ${quoted(host)} $SUDO sh -ec ${quoted(quoted(script))}`, input),
   };
 }
 
@@ -54,16 +58,21 @@ export function programShell(name: string, words: readonly [string, ...string[]]
       const [flags, source] =
         input === undefined
           ? [['-e'], Readable.from([`{\n${script}\n} </dev/null\n`])]
-          : [['-ec', script], createReadStream(input)];
+          : [['-ec', script], createReadStream(contentPath(input))];
       // In a session of its own, so that Ctrl-C does not end it between two renames.
       const child = spawn(program, [...rest, ...flags], { detached: true });
       return outputOf(name, await endOf(child, source, name, withinMs));
     },
     print({ script, input }) {
-      if (input !== undefined) return `${start} -ec ${quoted(script)} <${quoted(input)}`;
+      if (input !== undefined) return withInput(`${start} -ec ${quoted(script)}`, input);
       return start === 'sh' ? script : withHereDocument(`${start} -e`, script);
     },
   };
+}
+
+function withInput(line: string, input: string): string {
+  const unpack = copyOf(input)?.command;
+  return unpack ? `${unpack.map(quoted).join(' ')} | ${line}` : `${line} <${quoted(input)}`;
 }
 
 /** Shell code that ends a script with a message. */

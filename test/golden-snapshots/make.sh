@@ -41,3 +41,10 @@ for request in "$@"; do
   docker rm -fv "$id" >/dev/null
   trap - EXIT
 done
+
+# Into a pipe, so that the sizes follow the data, as in the files of k3s.
+python3 -c "
+import gzip, sys, zipfile
+with zipfile.ZipFile(sys.stdout.buffer, 'w', zipfile.ZIP_DEFLATED) as packed:
+    packed.writestr('etcd-snapshot-server-1-1767225600', gzip.open('3.7.3.db.gz').read())
+" | cat >3.7.3.zip

@@ -86,6 +86,18 @@ test('the script does the same', long, async () => {
   await expectKeys(['saved']);
 });
 
+test('drill and the script restore a packed backup', long, async () => {
+  await execa('sh', ['-c', 'mkdir packed; cp backups/etcd-* packed; gzip packed/*.db'], options);
+  const words = ['restore', 'packed', '--on', 'prod.yaml'];
+  await put('later');
+  expect(await succeed(...words, '--yes')).toContain('1 of 1 key match on every member');
+  await put('later');
+  writeFileSync(join(folder.path, 'restore.sh'), await succeed(...words, '--script'));
+  const env = { PATH: `${process.cwd()}:${process.env['PATH']}` };
+  await execa('sh', ['restore.sh'], { cwd: folder.path, env });
+  await expectKeys(['saved']);
+});
+
 test('a backup with authentication is compared as the user of the cluster file', long, async () => {
   const etcdctl = (words: string) =>
     docker(['exec', project.containerOf('etcd1'), 'etcdctl', ...words.split(' ')]);

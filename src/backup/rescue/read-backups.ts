@@ -1,6 +1,7 @@
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { DrillError, explained } from '../../lib/errors.ts';
+import { DrillError, explained, ifForUser } from '../../lib/errors.ts';
+import { unpacked } from '../packed/unpacked.ts';
 import { type Manifest, readManifest } from '../take/manifest.ts';
 import { verifyBackup } from '../take/verify-backup.ts';
 import { type Database, type Folder, isIntact, termAt } from './evidence.ts';
@@ -23,7 +24,8 @@ export async function readBackups(
   warn: (message: string) => void,
 ): Promise<Database[]> {
   const candidates: Candidate[] = [];
-  for (const place of new Set(places)) candidates.push(...(await candidatesIn(place, folders)));
+  for (const place of new Set(places))
+    candidates.push(...(await candidatesIn(place, folders, warn)));
   candidates.sort((a, b) => b.takenMs - a.takenMs);
   const read = new Map<Candidate, Database | undefined>();
   const readFirstIntact = async (some: readonly Candidate[]): Promise<void> => {
@@ -43,27 +45,37 @@ export async function readBackups(
 }
 
 /** A folder may contain anything, but a file that was named must be of use. */
-async function candidatesIn(place: string, folders: readonly Folder[]): Promise<Candidate[]> {
+async function candidatesIn(
+  place: string,
+  folders: readonly Folder[],
+  warn: (message: string) => void,
+): Promise<Candidate[]> {
   const paths = explained(
     () => statSync(place).isDirectory() && readdirSync(place).filter(mayBeBackup),
     (reason) => `Cannot read the backups in ${place}: ${reason}. Check \`--backup\`.`,
   );
   if (!paths) {
+    await using _ = await unpacked(place);
     const candidate = await candidateAt(place);
     if (isUsable(candidate, folders)) return [candidate];
     throw new DrillError(
       `${place} is not a snapshot that etcd took of this cluster. Name another one with \`--backup\`, or none.`,
     );
   }
-  const found = paths.map((name) => candidateAt(join(place, name)).catch(unlessSnapshot));
-  return (await Promise.all(found)).flat().filter((each) => isUsable(each, folders));
+  const found: Candidate[] = [];
+  // One at a time, because each may have to be unpacked.
+  for (const path of paths.map((name) => join(place, name))) {
+    await using copy = await unpacked(path).catch((error: unknown) => warnUnused(error, warn));
+    const candidate = copy && (await candidateAt(path).catch(unlessSnapshot));
+    if (candidate && isUsable(candidate, folders)) found.push(candidate);
+  }
+  return found;
 }
 
-const mayBeBackup = (name: string): boolean => !/^\.|\.(?:json|part)$/.test(name);
+const mayBeBackup = (name: string): boolean => !/^\.|\.(?:json|part|tgz|tar\.\w+)$/.test(name);
 
-function unlessSnapshot(error: unknown): Candidate[] {
-  if (error instanceof DrillError) return [];
-  throw error;
+function unlessSnapshot(error: unknown): undefined {
+  if (!(error instanceof DrillError)) throw error;
 }
 
 async function candidateAt(path: string): Promise<Candidate> {
@@ -99,11 +111,15 @@ async function verified(
 ): Promise<Database | undefined> {
   const { puts, visit } = putCollector();
   try {
+    // The replay needs the copy, so it lasts as long as the process.
+    await unpacked(head.path);
     await verifyBackup(head.path, { visit });
     return { ...head, puts };
   } catch (error) {
-    if (!(error instanceof DrillError)) throw error;
-    warn(`A backup was not used. ${error.message}`);
-    return undefined;
+    return warnUnused(error, warn);
   }
+}
+
+function warnUnused(error: unknown, warn: (message: string) => void): undefined {
+  warn(`A backup was not used. ${ifForUser(error).message}`);
 }

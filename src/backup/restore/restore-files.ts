@@ -1,8 +1,10 @@
 import { join } from 'node:path';
+import { tarOf } from '../../cluster/started/run-tool.ts';
 import { runOnce } from '../../docker/run-once.ts';
 import { restoreArguments } from '../../etcd/restore-tool.ts';
 import { DrillError } from '../../lib/errors.ts';
 import { runProgram } from '../../docker/setup/run-program.ts';
+import { contentPath, copyOf } from '../packed/content-path.ts';
 import { requireUnchanged } from '../snapshot/open-snapshot.ts';
 import type { Tool } from './find-tool.ts';
 import { fillFolders } from './member-folders.ts';
@@ -62,14 +64,21 @@ async function runTool(
     const env = Object.fromEntries(tool.environment.map((each) => each.split('=', 2)));
     const ends = AbortSignal.any([AbortSignal.timeout(toolWithinMs), ...(signal ? [signal] : [])]);
     try {
-      await runProgram(tool.path, argumentsWith(snapshot, dataDir, walDir), { env, signal: ends });
+      await runProgram(tool.path, argumentsWith(contentPath(snapshot), dataDir, walDir), {
+        env,
+        signal: ends,
+      });
     } finally {
       signal?.throwIfAborted();
     }
     return;
   }
   const log = walDir && '/log';
+  // An unpacked copy has no name to mount.
+  const copy = copyOf(snapshot);
+  await using files = copy && (await tarOf(copy.path, 'snapshot.db', 0o444));
   const { status, output } = await runOnce(tool.engine, {
+    ...(files && { files }),
     image: tool.image.reference,
     command: [tool.program, ...argumentsWith('/snapshot.db', '/restored', log)],
     environment: tool.environment,
@@ -78,9 +87,13 @@ async function runTool(
       ? '0:0'
       : `${process.getuid?.() ?? 0}:${process.getgid?.() ?? 0}`,
     hostConfig: {
+      // The container must not keep the copy if drill is killed.
+      AutoRemove: copy !== undefined,
       // Unlike `Binds`, `Mounts` fails if the source does not exist.
       Mounts: [
-        { Type: 'bind', Source: snapshot, Target: '/snapshot.db', ReadOnly: true },
+        ...(copy
+          ? []
+          : [{ Type: 'bind' as const, Source: snapshot, Target: '/snapshot.db', ReadOnly: true }]),
         { Type: 'bind', Source: dataDir, Target: '/restored' },
         ...(walDir === undefined
           ? []

@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto';
+import { contentPath } from '../packed/content-path.ts';
 import { allSettled } from '../../lib/all-settled.ts';
 import { namedPeer } from '../../cluster/started/build-member.ts';
 import { type Cluster, withElection } from '../../cluster/cluster.ts';
@@ -102,7 +103,7 @@ async function restoreOne(
         }),
       ],
       environment,
-      file: { path: snapshot, name: fileName },
+      file: { path: contentPath(snapshot), name: fileName },
       deadlineMs: toolWithinMs,
     });
     if (status !== 0) {

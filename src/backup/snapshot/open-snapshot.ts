@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto';
 import { readSync } from 'node:fs';
 import { DrillError } from '../../lib/errors.ts';
 import type { Rehearsal } from '../../record/rehearsal.ts';
+import { unpacked } from '../packed/unpacked.ts';
 import { readClusterState, readLeaseIds } from './cluster-state.ts';
 import { isUsualPrefix, type Kubernetes, kubernetesReader, prefixIn } from './kubernetes.ts';
 import { prefixCounter, type PrefixCounts } from './prefixes.ts';
@@ -37,6 +38,7 @@ export async function openSnapshot(
   path: string,
   { prefixDepth = usualPrefixDepth, skipHashCheck = false, visit }: OpenOptions = {},
 ): Promise<SnapshotSummary> {
+  await using _ = await unpacked(path);
   using file = openSnapshotFile(path);
   if (file.isRaw && !skipHashCheck)
     throw new DrillError(

@@ -9,6 +9,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { DrillError, explained } from '../../lib/errors.ts';
+import { contentPath } from '../packed/content-path.ts';
 import { openDatabase, type Database } from './bolt/database.ts';
 import { beginsLikeMeta, metaBytes, pageSizes, parseMeta, type Meta } from './bolt/meta.ts';
 import { damaged } from './damaged.ts';
@@ -45,7 +46,7 @@ export function openSnapshotFile(path: string): SnapshotFile {
 function openRegular(path: string): number {
   // Non-blocking, because opening a named pipe would wait for a writer.
   const handle = explained(
-    () => openSync(path, constants.O_RDONLY | constants.O_NONBLOCK),
+    () => openSync(contentPath(path), constants.O_RDONLY | constants.O_NONBLOCK),
     (reason) => `Could not open the snapshot ${path}: ${reason}. Name a file that you may read.`,
   );
   const kind = kindOf(fstatSync(handle));

@@ -3,6 +3,7 @@ import { z } from 'zod';
 import { DrillError, explained } from '../../lib/errors.ts';
 import { readText } from '../../lib/read-text.ts';
 import { describeIssue } from '../../lib/schema-issue.ts';
+import { packers } from '../packed/packers.ts';
 
 const revision = z.int().min(1);
 
@@ -89,12 +90,16 @@ export const isWhole = (manifest: Manifest): boolean => {
 /** Its data is older than its date, so it is never the newest backup of a folder. */
 export const isPointInTime = ({ rescued }: Manifest): boolean => rescued?.isPointInTime === true;
 
-export const manifestPath = (backup: string): string => `${backup}.json`;
+/** A backup keeps its manifest when it is packed. */
+export function manifestPath(backup: string): string {
+  const { suffix = '' } = packers.find((each) => backup.endsWith(`.db${each.suffix}`)) ?? {};
+  return `${backup.slice(0, backup.length - suffix.length)}.json`;
+}
 
-/** Reads the manifest of a backup. Snapshots saved by `etcdctl` have none. Throws a `DrillError`. */
-export async function readManifest(backup: string): Promise<Manifest | undefined> {
-  const path = manifestPath(backup);
-  if (!existsSync(path)) return undefined;
+/** Reads the manifest of a backup, or the `named` one. Snapshots saved by `etcdctl` have none. Throws a `DrillError`. */
+export async function readManifest(backup: string, named?: string): Promise<Manifest | undefined> {
+  const path = named ?? manifestPath(backup);
+  if (named === undefined && !existsSync(path)) return undefined;
   const remedy = 'Copy it again, or remove it to check the file alone.';
   const input: unknown = explained(
     () => JSON.parse(readText(path)),

@@ -5,7 +5,7 @@ import type { EtcdTarget } from '../../etcd/client.ts';
 import { DrillError } from '../../lib/errors.ts';
 import { beginsLikeMeta } from '../snapshot/bolt/meta.ts';
 import { openSnapshot } from '../snapshot/open-snapshot.ts';
-import { isWhole } from './manifest.ts';
+import { isWhole, type Manifest } from './manifest.ts';
 import { hasOtherHistory } from './other-history.ts';
 import { type KeptBackup, takenMs } from './rotate.ts';
 import { verifyBackup } from './verify-backup.ts';
@@ -24,6 +24,21 @@ export const newestBackup = (
     .filter((backup) => takenMs(backup) <= nowMs)
     .filter(({ manifest }) => clusterId === undefined || manifest.clusterId === clusterId)
     .toSorted((a, b) => takenMs(b) - takenMs(a))[0];
+
+/**
+ * The newest backup of the same cluster with a higher revision. Members that start on empty disks have the old id, and a
+ * backup job goes on saving them.
+ */
+export const lastAhead = (
+  backups: readonly KeptBackup[],
+  { clusterId, revision }: Pick<Manifest, 'clusterId' | 'revision'>,
+  nowMs: number,
+): KeptBackup | undefined =>
+  newestBackup(
+    backups.filter(({ manifest }) => manifest.revision > revision),
+    nowMs,
+    clusterId,
+  );
 
 /** A backup may be newer than what members said before it. */
 const identifiedWithinMs = 60_000;

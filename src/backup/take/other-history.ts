@@ -1,4 +1,5 @@
 import type { MessageInitShape } from '@bufbuild/protobuf';
+import { unpacked } from '../packed/unpacked.ts';
 import { type EtcdClient, type EtcdTarget, openClient } from '../../etcd/client.ts';
 import { EtcdError, isCompacted, isFutureRevision } from '../../etcd/error.ts';
 import { KV, type RangeRequestSchema } from '../../etcd/proto/etcd_pb.js';
@@ -25,9 +26,11 @@ export async function hasOtherHistory(
   targets: readonly EtcdTarget[],
 ): Promise<boolean> {
   let isOther = false;
+  await using copies = new AsyncDisposableStack();
   for (const target of targets) {
     await using client = openClient(target);
     try {
+      copies.use(await unpacked(path));
       using file = openSnapshotFile(path);
       const differs = await differsFrom(file, manifest.revision, client);
       if (differs === false) return false;

@@ -3,6 +3,7 @@ import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { codeOf, DrillError, type ExitCode, explained, messageOf } from '../../lib/errors.ts';
 import { amount, count } from '../../lib/format.ts';
+import { packers } from '../packed/packers.ts';
 import { openSnapshot } from '../snapshot/open-snapshot.ts';
 import {
   isPointInTime,
@@ -92,7 +93,7 @@ export async function rotate(
 ): Promise<string[]> {
   if (retention.withinMs === undefined && retention.last === undefined) return [];
   const remove = async (): Promise<string[]> => {
-    const backups = await backupsIn(folder);
+    const backups = await plainBackupsIn(folder);
     const others = backups.filter(
       (backup) =>
         existsSync(backup.path) &&
@@ -192,7 +193,15 @@ function withoutLastFull(
   });
 }
 
-export async function backupsIn(folder: string): Promise<KeptBackup[]> {
+/** A backup that was packed since counts as complete, because only reading all of it would tell. */
+export const backupsIn = async (folder: string): Promise<KeptBackup[]> =>
+  (await plainBackupsIn(folder)).map((backup) => {
+    const paths = packers.map(({ suffix }) => `${backup.path}${suffix}`);
+    const path = existsSync(backup.path) ? undefined : paths.find((each) => existsSync(each));
+    return path === undefined ? backup : { ...backup, path, isComplete: true };
+  });
+
+async function plainBackupsIn(folder: string): Promise<KeptBackup[]> {
   const names = await readdir(folder);
   const manifests = names.filter((name) => /^etcd-\w+-r\d+\.db\.json$/.test(name));
   const read = manifests.map(async (name): Promise<KeptBackup[]> => {

@@ -12,9 +12,12 @@ export interface VerifiedBackup {
  * Reads a whole backup and compares it with its manifest. Throws a `DrillError`, with exit code 1 if
  * they differ.
  */
-export async function verifyBackup(path: string, options?: OpenOptions): Promise<VerifiedBackup> {
+export async function verifyBackup(
+  path: string,
+  options?: OpenOptions & { readonly manifest?: string | undefined },
+): Promise<VerifiedBackup> {
   const summary = await openSnapshot(path, options);
-  const manifest = await readManifest(path);
+  const manifest = await readManifest(path, options?.manifest);
   if (manifest === undefined) return { summary };
   const [wrong] = disagreements(summary, manifest);
   if (wrong === undefined) return { summary, manifest };
@@ -22,7 +25,7 @@ export async function verifyBackup(path: string, options?: OpenOptions): Promise
     ? 'The file has no checksum, so it may be truncated or damaged. Copy it again, or use another backup.'
     : 'The file itself is intact. Find its manifest, or remove this one to use the file alone.';
   throw new DrillError(
-    `${path} does not match its manifest ${manifestPath(path)}: ${wrong}. ${next}`,
+    `${path} does not match its manifest ${options?.manifest ?? manifestPath(path)}: ${wrong}. ${next}`,
     exitCode.violated,
   );
 }

@@ -1,4 +1,5 @@
-import type { Taken } from '../../backup/take/manifest.ts';
+import { lastAhead } from '../../backup/take/newest-backup.ts';
+import type { KeptBackup } from '../../backup/take/rotate.ts';
 import type { Backup } from '../../backup/take/take-backup.ts';
 import { restoreAgain } from '../../etcd/stale-entries.ts';
 import { DrillError, exitCode } from '../../lib/errors.ts';
@@ -9,8 +10,8 @@ import { flawsOf } from './flaws.ts';
 
 interface Reported extends Backup {
   readonly rejected?: readonly string[];
-  /** The newest backup with this cluster's id that the folder had before. */
-  readonly previous?: Taken | undefined;
+  /** The backups that the folder had before. */
+  readonly earlier?: readonly KeptBackup[];
 }
 
 /** Prints the new backup even if removing old ones fails. JSON is one document, with what was removed. */
@@ -73,11 +74,12 @@ function requireSound(backup: Reported): void {
     );
 }
 
-/** Members that start on empty disks form a cluster with the old id. A survivor may only lag. */
-function wentBack({ manifest: { revision, survivor }, previous }: Reported): string[] {
-  if (previous === undefined || survivor || previous.manifest.revision <= revision) return [];
+/** A survivor may only lag. */
+function wentBack({ manifest, earlier = [] }: Reported): string[] {
+  const ahead = lastAhead(earlier, manifest, Date.now());
+  if (ahead === undefined || manifest.survivor) return [];
   return [
-    `The cluster is at revision ${revision}, but was at ${previous.manifest.revision} in ${previous.path}. If the cluster lost its data, restore that backup. If this is a different cluster with the same id, back it up to a separate folder.`,
+    `The cluster is at revision ${manifest.revision}, but was at ${ahead.manifest.revision} in ${ahead.path}. If the cluster lost its data, restore that backup. If it was restored or rebuilt on purpose, or is a different cluster with the same id, back it up to a separate folder.`,
   ];
 }
 

@@ -1,5 +1,4 @@
 import minorOf from 'semver/functions/minor.js';
-import { resolve } from 'node:path';
 import { type VerifiedBackup, verifyBackup } from '../../backup/take/verify-backup.ts';
 import { command, json } from '../command.ts';
 import { exitCode } from '../../lib/errors.ts';
@@ -9,10 +8,11 @@ import { skipHashCheck } from '../restore/restore-flags.ts';
 import { ageText, alarmText, backupLine, sizeText } from './backup-lines.ts';
 import { flawsOf } from './flaws.ts';
 import { kubernetesLines } from './kubernetes-lines.ts';
+import { ageCheck, backupFlags, namedBackup } from './name-backup.ts';
 
 export default command({
   flags: {
-    file: { kind: 'argument', required: true, help: 'The backup' },
+    ...backupFlags,
     'skip-hash-check': skipHashCheck,
     json,
   },
@@ -21,15 +21,21 @@ export default command({
   ],
   exitCodes: {
     0: 'The backup is intact',
-    1: 'The backup does not match its manifest, or has a flaw that made `drill backup` fail',
-    3: 'The file is damaged or not a snapshot',
+    1: 'The backup does not match its manifest, is older than `--max-age`, or has a flaw that made `drill backup` fail',
+    2: 'With `--max-age`: its age is unknown',
+    3: 'The file is damaged or not a snapshot, or the newest backup of the folder is in doubt',
   },
-  run: async ({ file, json: asJson, 'skip-hash-check': isAccepted }) => {
-    const verified = await verifyBackup(resolve(file), { skipHashCheck: isAccepted });
+  run: async (flags) => {
+    const { json: asJson, manifest, 'skip-hash-check': isAccepted } = flags;
+    const requireRecent = ageCheck(flags);
+    const path = await namedBackup(flags);
+    const verified = await verifyBackup(path, { skipHashCheck: isAccepted, manifest });
     const flaws = flawsOf(verified.summary, verified.manifest);
     if (asJson) print(JSON.stringify({ ...verified, flaws }, null, 2));
     else say(...verifiedLines(verified));
-    return flaws.length > 0 ? exitCode.violated : exitCode.held;
+    if (flaws.length > 0) return exitCode.violated;
+    requireRecent(path, verified.manifest);
+    return exitCode.held;
   },
 });
 

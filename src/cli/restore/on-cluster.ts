@@ -1,5 +1,7 @@
 import { statSync } from 'node:fs';
-import { basename, dirname, resolve } from 'node:path';
+import { basename, dirname } from 'node:path';
+import { backupPath } from '../../backup/packed/content-path.ts';
+import { unpacked } from '../../backup/packed/unpacked.ts';
 import { backupsIfAny } from '../../backup/take/rotate.ts';
 import { type VerifiedBackup, verifyBackup } from '../../backup/take/verify-backup.ts';
 import { formatDuration } from '../../lib/duration.ts';
@@ -43,7 +45,11 @@ export async function restoreOnCluster(flags: RestoreFlags): Promise<number | vo
   const choice = await choose(flags, known, unfinished);
   const { done, prepare } = preparing(flags.yes ? screen : warnings);
   const verifying = { id: 'verify', title: `Verify ${basename(choice.path)}` };
-  const backup = await prepare(verifying, () => choice.verify(), backupText);
+  const verify = async (): Promise<VerifiedBackup> => {
+    opened.use(await unpacked(choice.path));
+    return choice.verify();
+  };
+  const backup = await prepare(verifying, verify, backupText);
   const script = await scriptWithoutHosts(backup, found, flags);
   if (script) return print(script);
   if (found instanceof DrillError) throw found;
@@ -79,7 +85,7 @@ async function choose(
   survey: Survey | undefined,
   unfinished: Plan | undefined,
 ): Promise<Choice> {
-  const given = resolve(flags.file);
+  const given = backupPath(flags.file);
   const fileOf = (path: string): Choice => ({
     path,
     verify: () => verifyBackup(path, { skipHashCheck: flags['skip-hash-check'] }),

@@ -1,4 +1,5 @@
-import { resolve } from 'node:path';
+import { backupPath } from '../../backup/packed/content-path.ts';
+import { unpacked } from '../../backup/packed/unpacked.ts';
 import { findTool } from '../../backup/restore/find-tool.ts';
 import { ownerOf } from '../../backup/restore/member-folders.ts';
 import {
@@ -29,8 +30,10 @@ export async function restoreOnThisHost(flags: RestoreFlags): Promise<void> {
     flags.endpoints === undefined ? [] : readEndpoints(flags.endpoints, {}, process.env)
   ).map(({ address }) => address);
   const announce = printSteps(process.stderr);
+  const snapshot = backupPath(flags.file);
+  await using _ = await unpacked(snapshot);
   const settled = await settlePlan({
-    snapshot: resolve(flags.file),
+    snapshot,
     members,
     endpoints,
     ...(token !== undefined && { token }),

@@ -1,5 +1,6 @@
 import { accessSync, constants } from 'node:fs';
-import { basename, join, resolve } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
+import { standardInput } from '../../backup/packed/content-path.ts';
 import { readClusterFile } from '../../cluster/external/cluster-file.ts';
 import { printSteps } from '../../docker/setup/print-steps.ts';
 import { DrillError } from '../../lib/errors.ts';
@@ -28,7 +29,8 @@ const savedIn = 'before-restore';
 
 /** What the cluster has now is saved beside the backups, or with the reports if that folder is not writable. */
 export function accessOf({ on, output = 'reports' }: GivenFlags, backups: string): Access {
-  const folder = isWritable(backups) ? backups : resolve(output);
+  const folder =
+    backups !== dirname(standardInput) && isWritable(backups) ? backups : resolve(output);
   return {
     file: on && resolve(on),
     program: program(),

@@ -8,7 +8,7 @@ export const skipHashCheck = flag.switch(
 );
 
 export const restoreFlags = {
-  file: flag.argument('FILE|FOLDER', 'The backup, or a folder for its newest one'),
+  file: flag.argument('FILE|FOLDER', 'The backup, a folder for its newest one, or - for a pipe'),
   on: { ...on, help: 'Restore the cluster in this file of `drill attach --save`' },
   script: flag.switch('Print the steps as a shell script'),
   undo: flag.switch('Bring back the data from before the latest restore'),

@@ -1,8 +1,10 @@
 import { dirname, posix } from 'node:path';
+import { copyOf, standardInput } from '../../backup/packed/content-path.ts';
 import { releaseOf } from '../../backup/restore/release-of.ts';
 import type { VerifiedBackup } from '../../backup/take/verify-backup.ts';
 import type { Rancher } from '../../cluster/external/rancher.ts';
 import { Unreachable } from '../../cluster/external/ssh.ts';
+import { quoted } from '../../lib/advice.ts';
 import { DrillError } from '../../lib/errors.ts';
 import { assumedSite } from '../../repair/restore/assumed-hosts.ts';
 import { checksOf } from '../../repair/restore/check-hosts.ts';
@@ -12,7 +14,8 @@ import { type Restore, restoreSteps } from '../../repair/restore/restore-steps.t
 import { findServers } from '../../repair/restore/servers.ts';
 import type { Survey } from '../../repair/restore/survey.ts';
 import { scriptOf } from '../../repair/script.ts';
-import type { Step } from '../../repair/step.ts';
+import { programShell } from '../../repair/shell.ts';
+import { command, type Step } from '../../repair/step.ts';
 import { accessOf } from './open-cluster.ts';
 import { quotaLines, sourceLines } from './plan-lines.ts';
 import { readBump } from './read-bump.ts';
@@ -142,5 +145,17 @@ const withHead = (
       'Run it with `sh` on this machine. Old data is moved aside, not deleted.',
       ...notes,
     ],
-    steps,
+    [...unpackSteps(backup.summary.path), ...steps],
   );
+
+/** A pipe hides that its first program fails, so the script tries that before it changes anything. */
+function unpackSteps(backup: string): Step[] {
+  if (backup === standardInput)
+    throw new DrillError(
+      'A script cannot read the pipe again. Save the backup, and name the file.',
+    );
+  const unpack = copyOf(backup)?.command?.map(quoted).join(' ');
+  if (unpack === undefined) return [];
+  const check = command(programShell('this machine', ['sh']), [`${unpack} >/dev/null`]);
+  return [{ id: 'unpack', title: 'Check that the backup unpacks', commands: [[check]] }];
+}

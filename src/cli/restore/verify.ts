@@ -1,4 +1,5 @@
-import { resolve } from 'node:path';
+import { backupPath } from '../../backup/packed/content-path.ts';
+import { unpacked } from '../../backup/packed/unpacked.ts';
 import { type VerifiedRestore, verifyRestore } from '../../backup/restore/verify-restore.ts';
 import type { MemberInfo } from '../../etcd/admin-answers.ts';
 import { awaitServing } from '../../etcd/await-serving.ts';
@@ -15,7 +16,7 @@ import { restoreFlags, skipHashCheck } from './restore-flags.ts';
 
 export default command({
   flags: {
-    file: { kind: 'argument', required: true, help: 'The backup' },
+    file: { kind: 'argument', required: true, help: 'The backup, or - for a pipe' },
     endpoints: flag.text('HOST:PORT,...', 'List every voter of the restored cluster'),
     on,
     'bump-revision': {
@@ -37,6 +38,8 @@ export default command({
   run: async (flags) => {
     const bump = flags['bump-revision'];
     const targets = await readTargets(flags, process.env);
+    const path = backupPath(flags.file);
+    await using _ = await unpacked(path);
     const { wait: withinMs } = flags;
     // The comparison says what is wrong with a member that is late.
     if (withinMs !== undefined)
@@ -46,7 +49,7 @@ export default command({
     const [first, ...others] = targets.map((target) => openClient(target));
     if (first === undefined) throw new Error('a list of endpoints was empty');
     try {
-      const proof = await verifyRestore(resolve(flags.file), [first, ...others], {
+      const proof = await verifyRestore(path, [first, ...others], {
         skipHashCheck: flags['skip-hash-check'],
         ...(bump !== undefined && { bump }),
       });

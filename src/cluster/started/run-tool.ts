@@ -44,14 +44,14 @@ export async function runTool(
 }
 
 /** Streams a file as a tar archive, because a snapshot may be larger than memory. */
-async function tarOf(path: string, name: string): Promise<Readable> {
+export async function tarOf(path: string, name: string, mode = 0o600): Promise<Readable> {
   try {
     const handle = await open(path);
     const { size } = await handle.stat();
     const tar = pack();
     const source = createReadStream(path, { fd: handle, end: Math.max(0, size - 1) });
     // Fails if the file has become shorter.
-    pipeline(source, tar.entry({ name, size, mode: 0o600 }), (error) => {
+    pipeline(source, tar.entry({ name, size, mode }), (error) => {
       if (error) tar.destroy(error);
       else tar.finalize();
     });

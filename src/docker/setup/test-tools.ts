@@ -11,4 +11,5 @@ export const browsers = ['chromium-headless-shell', 'chromium'] as const;
 
 export async function ensureTestTools(announce: Announce): Promise<void> {
   if (!browsers.some(hasProgram)) await installPackages([browsers[0]], announce);
+  if (!hasProgram('restic')) await installPackages(['restic'], announce);
 }

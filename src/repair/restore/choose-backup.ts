@@ -1,6 +1,6 @@
 import { basename } from 'node:path';
 import { isPointInTime, isWhole } from '../../backup/take/manifest.ts';
-import { newerWithoutManifest, newestBackup } from '../../backup/take/newest-backup.ts';
+import { lastAhead, newerWithoutManifest, newestBackup } from '../../backup/take/newest-backup.ts';
 import { backupsIfAny, type KeptBackup, takenMs } from '../../backup/take/rotate.ts';
 import { type VerifiedBackup, verifyBackup } from '../../backup/take/verify-backup.ts';
 import { advice } from '../../lib/advice.ts';
@@ -46,14 +46,12 @@ export async function chooseBackup(
     );
   if (before && keys < leastShare * before.manifest.keys)
     throw inDoubt(folder, `${name}, has only ${amount(keys, 'key')}.`, before);
-  // Members that start on empty disks have the old id, and a backup job goes on saving them.
-  const ahead = older.filter(({ manifest }) => manifest.revision > revision);
-  const lastAhead = newestBackup(ahead, nowMs, clusterId);
-  if (lastAhead)
+  const ahead = lastAhead(older, newest.manifest, nowMs);
+  if (ahead)
     throw inDoubt(
       folder,
-      `${name}, is at revision ${revision}, but the cluster had reached ${lastAhead.manifest.revision} before, so it has lost data.`,
-      lastAhead,
+      `${name}, is at revision ${revision}, but the cluster had reached ${ahead.manifest.revision} before, so it has lost data.`,
+      ahead,
     );
   return {
     path: newest.path,
@@ -99,6 +97,6 @@ const inDoubt = (folder: string, doubt: string, other: KeptBackup | undefined): 
       ...(other
         ? [`An earlier one is ${basename(other.path)}, with ${amount(other.manifest.keys, 'key')}.`]
         : []),
-      'Name the file that you want to restore instead of the folder.',
+      'Name the file that you want instead of the folder.',
     ].join(' '),
   );

@@ -155,8 +155,8 @@ describe('rejects', () => {
       'The snapshot /backup.db is damaged: 7 extra bytes at its end. Copy it again, or use another snapshot.',
     ],
     [
-      'a compressed snapshot',
-      gzipSync(whole),
+      'a snapshot that was compressed twice',
+      gzipSync(gzipSync(whole)),
       '/backup.db is packed with gzip. Unpack it, and name the file inside.',
     ],
     [

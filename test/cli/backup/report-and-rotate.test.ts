@@ -63,11 +63,19 @@ test.for([
   },
 );
 
-test('fails if the cluster is behind the backup before, unless it is a survivor', async () => {
-  const previous = { path: '/backups/old.db', manifest: { ...manifest, revision: 7 } };
+test('fails if the cluster is behind any earlier backup, unless it is a survivor', async () => {
+  const kept = (name: string, revision: number, takenAt: string) => ({
+    path: `/backups/${name}.db`,
+    manifest: { ...manifest, revision, takenAt },
+    isComplete: true,
+  });
+  const earlier = [
+    kept('old', 7, '2020-01-01T00:00:00Z'),
+    kept('empty', 1, '2020-01-02T00:00:00Z'),
+  ];
   const report = (changes: Partial<Manifest>) =>
     reportAndRotate(
-      { ...backup, manifest: { ...manifest, ...changes }, previous },
+      { ...backup, manifest: { ...manifest, ...changes }, earlier },
       false,
       () => Promise.resolve([]),
       () => undefined,

@@ -2,6 +2,7 @@ import { closeSync, constants, openSync, writeFileSync } from 'node:fs';
 import { chmod, copyFile, mkdir, truncate, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { DrillError } from '../../../lib/errors.ts';
+import { contentPath } from '../../packed/content-path.ts';
 import { openSnapshotFile } from '../../snapshot/snapshot-file.ts';
 import type { Database } from '../evidence.ts';
 import { termIn } from '../judge/chain.ts';
@@ -72,7 +73,7 @@ function nodeOf(path: string, content: string | object): object {
 
 async function copyDatabase({ name, path, transaction }: Database, to: string): Promise<void> {
   if (path === undefined) return;
-  await copyFile(path, to, constants.COPYFILE_FICLONE);
+  await copyFile(contentPath(path), to, constants.COPYFILE_FICLONE);
   await chmod(to, 0o600);
   if (headOf(name, path).transaction !== transaction)
     throw new DrillError(`${path} changed while drill read it. Stop that etcd, or use \`--on\`.`);

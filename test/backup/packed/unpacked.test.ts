@@ -1,0 +1,95 @@
+import { once } from 'node:events';
+import { existsSync, globSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { Worker } from 'node:worker_threads';
+import { gzipSync, zstdCompressSync } from 'node:zlib';
+import { execa } from 'execa';
+import { expect, test } from 'vitest';
+import { contentPath } from '../../../src/backup/packed/content-path.ts';
+import { unpacked } from '../../../src/backup/packed/unpacked.ts';
+import { openSnapshot } from '../../../src/backup/snapshot/open-snapshot.ts';
+import { drillHere } from '../../fixtures/drill.ts';
+import { goldenSnapshot, temporaryFolder, written } from '../../fixtures/snapshots.ts';
+import { until } from '../../fixtures/until.ts';
+
+const whole = goldenSnapshot();
+const packed = {
+  gzip: gzipSync(whole),
+  zstd: zstdCompressSync(whole),
+  zip: readFileSync('test/golden-snapshots/3.7.3.zip'),
+};
+const sha256 = whole.subarray(-32).toString('hex');
+
+test.for(Object.entries(packed))(
+  'reads %s under any name, but not half of it',
+  async ([, bytes]) => {
+    using folder = temporaryFolder();
+    const path = written(folder.path, bytes, "monday's backup");
+    expect(await openSnapshot(path)).toMatchObject({
+      path,
+      sha256,
+      sizeBytes: whole.length,
+      keys: 191,
+    });
+    written(folder.path, bytes.subarray(0, bytes.length / 2), "monday's backup");
+    await expect(openSnapshot(path)).rejects.toMatchObject({
+      code: 3,
+      message: expect.stringContaining(path),
+    });
+  },
+);
+
+test('refuses a backup that unpacks to more than the limit', async () => {
+  using folder = temporaryFolder();
+  const path = written(folder.path, packed.gzip);
+  await expect(unpacked(path, whole.length - 1)).rejects.toThrow('which drill does not unpack');
+  await using _ = await unpacked(path, whole.length);
+  expect(readFileSync(contentPath(path)).equals(whole)).toBe(true);
+});
+
+test('threads find the copy, which lasts until its last user ends', async () => {
+  using folder = temporaryFolder();
+  const path = written(folder.path, packed.gzip);
+  {
+    await using _ = await unpacked(path);
+    await openSnapshot(path);
+    const script = `import(${JSON.stringify(resolve('src/backup/packed/content-path.ts'))}).then(({ contentPath }) =>
+      require('node:worker_threads').parentPort.postMessage(contentPath(${JSON.stringify(path)})))`;
+    const [found] = (await once(new Worker(script, { eval: true }), 'message')) as [string];
+    expect(readFileSync(found).equals(whole)).toBe(true);
+  }
+  expect(contentPath(path)).toBe(path);
+});
+
+test('a packed backup comes through a pipe', async () => {
+  const { stdout } = await execa('./drill', ['backup', 'verify', '-'], { input: packed.zip });
+  expect(stdout).toContain(`/dev/stdin is intact\n  sha256 ${sha256}`);
+});
+
+test('`kill -9` leaves no copy', async () => {
+  using folder = temporaryFolder();
+  const child = execa('./drill', ['backup', 'verify', '-'], {
+    env: { TMPDIR: folder.path },
+    reject: false,
+  });
+  child.stdin.write(whole);
+  const isCopy = (link: string): boolean =>
+    existsSync(link) &&
+    readlinkSync(link).startsWith(folder.path) &&
+    readFileSync(link).equals(whole);
+  await until('the copy', 50_000, () => globSync(`/proc/${child.pid}/fd/*`).find(isCopy));
+  child.kill('SIGKILL');
+  await child;
+  expect(readdirSync(folder.path)).toEqual([]);
+});
+
+test('a script unpacks the backup, and ends before any change if it cannot', async () => {
+  using folder = temporaryFolder();
+  const path = written(folder.path, packed.gzip, "monday's.gz");
+  const { stdout } = await drillHere(['restore', path, '--script', '--bump-revision', '0']);
+  expect(stdout).toMatch(/^gzip -dcf '.*gz' \| ssh /m);
+  const firstStep = () => execa('sh', ['-c', stdout.slice(0, stdout.indexOf("echo '2."))]);
+  await expect(firstStep()).resolves.toMatchObject({ stdout: '1. Check that the backup unpacks' });
+  written(folder.path, packed.gzip.subarray(0, 100), "monday's.gz");
+  await expect(firstStep()).rejects.toMatchObject({ exitCode: 1 });
+});
