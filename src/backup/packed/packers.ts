@@ -1,6 +1,6 @@
 import { createReadStream } from 'node:fs';
 import { open } from 'node:fs/promises';
-import type { Readable } from 'node:stream';
+import type { Transform } from 'node:stream';
 import { createGunzip, createZstdDecompress } from 'node:zlib';
 import { amount } from '../../lib/format.ts';
 
@@ -20,13 +20,13 @@ export const packers: readonly Packer[] = [
     suffix: '.gz',
     magic: '1f8b08',
     command: ['gzip', '-dcf'],
-    unpack: (path) => chunksOf(path).compose(createGunzip({ chunkSize })),
+    unpack: (path) => through(path, createGunzip),
   },
   {
     suffix: '.zst',
     magic: '28b52ffd',
     command: ['zstd', '-dcf'],
-    unpack: (path) => chunksOf(path).compose(createZstdDecompress({ chunkSize })),
+    unpack: (path) => through(path, createZstdDecompress),
   },
   { suffix: '.zip', magic: '504b0304', command: ['unzip', '-p'], unpack: unzip },
 ];
@@ -38,7 +38,13 @@ export async function packerOf(path: string): Promise<Packer | undefined> {
   return packers.find(({ magic }) => buffer.toString('hex').startsWith(magic));
 }
 
-const chunksOf = (path: string): Readable => createReadStream(path, { highWaterMark: chunkSize });
+/** Begins only when somebody reads, because an earlier error would have no listener. */
+async function* through(
+  path: string,
+  create: (options: { chunkSize: number }) => Transform,
+): AsyncGenerator<Buffer, void> {
+  yield* createReadStream(path, { highWaterMark: chunkSize }).compose(create({ chunkSize }));
+}
 
 async function* unzip(path: string): AsyncGenerator<Buffer, void> {
   const { openPromise } = await import('yauzl');

@@ -45,7 +45,8 @@ async function makeCopy(backup: string, mostBytes: number): Promise<AsyncDisposa
   const save = (chunks: AsyncIterable<Buffer>): Promise<string> =>
     explained(
       () => saved(backup, chunks, mostBytes, files),
-      (reason) => `Could not unpack ${backup}: ${reason}. Copy it again, or use another backup.`,
+      (reason) =>
+        `Could not unpack ${backup}: ${reason.replace(/\.$/, '')}. Copy it again, or unpack it yourself.`,
     );
   // The list of files is at the end of a zip file, so a pipe is read completely first.
   const whole = isPiped ? await save(process.stdin) : backup;

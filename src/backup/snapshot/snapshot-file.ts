@@ -99,6 +99,7 @@ const packers: Readonly<Record<string, string>> = {
   '1f8b': 'gzip',
   '504b': 'zip',
   '28b5': 'zstd',
+  '502a': 'pzstd',
   fd37: 'xz',
   '425a': 'bzip2',
 };

@@ -21,7 +21,7 @@ const packed = {
 const sha256 = whole.subarray(-32).toString('hex');
 
 test.for(Object.entries(packed))(
-  'reads %s under any name, but not half of it',
+  'reads %s under any name, but not a part of it',
   async ([, bytes]) => {
     using folder = temporaryFolder();
     const path = written(folder.path, bytes, "monday's backup");
@@ -31,7 +31,7 @@ test.for(Object.entries(packed))(
       sizeBytes: whole.length,
       keys: 191,
     });
-    written(folder.path, bytes.subarray(0, bytes.length / 2), "monday's backup");
+    written(folder.path, bytes.subarray(0, 100), "monday's backup");
     await expect(openSnapshot(path)).rejects.toMatchObject({
       code: 3,
       message: expect.stringContaining(path),
