@@ -21,6 +21,7 @@ const entries = [
   'cli/main',
   'index',
   'run/history-checker-thread',
+  'backup/snapshot/hash-thread',
   'cluster/guardian-process',
   ...filesOf('scenarios/**/*.ts'),
 ];

@@ -4,7 +4,7 @@ import { unpacked } from '../backup/packed/unpacked.ts';
 import { isBeingDeleted } from '../backup/recover/being-deleted.ts';
 import { readCurrent } from '../backup/recover/current-keys.ts';
 import { clusterIdOf, currentVoter } from '../backup/recover/current-voter.ts';
-import { keysAt, keysIn } from '../backup/recover/earlier-keys.ts';
+import { keysIn } from '../backup/recover/earlier-keys.ts';
 import { type LostKey, lostKeys, noLosses } from '../backup/recover/lost-keys.ts';
 import { readChanges } from '../backup/recover/read-changes.ts';
 import { usedNamespaces } from '../backup/recover/namespaces.ts';
@@ -20,7 +20,7 @@ import { endpointText } from '../etcd/endpoint.ts';
 import { EtcdError } from '../etcd/error.ts';
 import type { Silence } from '../etcd/explain-silence.ts';
 import { type Answer, askStatus, firstVoter, isAnswer } from '../etcd/locate-member.ts';
-import { countKeys } from '../etcd/read-keys.ts';
+import { countKeys, readKeys } from '../etcd/read-keys.ts';
 import { DrillError, exitCode } from '../lib/errors.ts';
 import { visible } from '../lib/format.ts';
 import { accessFlags, on, readTargets } from './access.ts';
@@ -180,7 +180,7 @@ async function recover(client: EtcdClient, given: Flags): Promise<number> {
         continue;
       }
       if (isLeased) plan.leased += 1;
-      else if (isBeingDeleted(value.toString('latin1'))) plan.doomed += 1;
+      else if (isBeingDeleted(value)) plan.doomed += 1;
       else if (await namespaces.admit(lost.stored)) {
         plan.wanted += 1;
         yield lost;
@@ -213,5 +213,5 @@ async function earlierKeys(client: EtcdClient, given: Flags, prefix: Buffer) {
   }
   const revision = given.revision ?? 0;
   await countKeys(client, revision, prefix); // fails at once if it is compacted
-  return { revision, keys: keysAt(client, prefix, revision) };
+  return { revision, keys: readKeys(client, { revision, prefix }) };
 }

@@ -1,6 +1,5 @@
 import pTimeout from 'p-timeout';
 import { type EtcdClient, type EtcdTarget, openClient } from '../etcd/client.ts';
-import { Event_EventType } from '../etcd/proto/etcd_pb.js';
 import { watchEvents } from '../etcd/watch-events.ts';
 import type { NewestWrites } from './state.ts';
 
@@ -53,12 +52,8 @@ async function readEvents(
     client,
     { case: 'createRequest', value },
     {
-      onEvent: ({ type, kv }) =>
-        events.push({
-          key: Buffer.from(kv?.key ?? []).toString('latin1'),
-          revision: Number(kv?.modRevision),
-          isPut: type === Event_EventType.PUT,
-        }),
+      onEvent: ({ isPut, kv }) =>
+        events.push({ key: kv.key.toString('latin1'), revision: kv.modRevision, isPut }),
       onAnswer({ canceled, compactRevision }) {
         if (canceled) resolve(Number(compactRevision));
         else if ((events.at(-1)?.revision ?? 0) >= to) resolve(events);

@@ -1,3 +1,5 @@
+import { type Field, fieldAt } from './fields.ts';
+
 /** gRPC's format: a zero byte (not compressed), four bytes for the length, the message. */
 export function frame(message: Uint8Array): Buffer {
   const framed = Buffer.allocUnsafe(prefixBytes + message.byteLength);
@@ -38,6 +40,42 @@ export function frameReader(
     }
     pending = rest.byteLength > 0 ? [rest] : [];
     pendingBytes = rest.byteLength;
+  };
+}
+
+/** Like `frameReader`, but holds only one field of a message, so that a message may have any size. */
+export function fieldReader(
+  onField: (field: Field, bytes: Buffer) => void,
+  onMessageEnd: () => void,
+): (chunk: Buffer) => void {
+  let pending: Buffer[] = [];
+  let missingBytes = 0;
+  /** Of the current message; undefined between two. */
+  let leftBytes: number | undefined;
+  return (chunk) => {
+    pending.push(chunk);
+    missingBytes -= chunk.byteLength;
+    if (missingBytes > 0) return;
+    const bytes = Buffer.concat(pending);
+    let at = 0;
+    for (;;) {
+      if (leftBytes === undefined) {
+        if (bytes.length - at < prefixBytes) break;
+        leftBytes = bytes.readUInt32BE(at + 1);
+        at += prefixBytes;
+      } else if (leftBytes <= 0) {
+        leftBytes = undefined;
+        onMessageEnd();
+      } else {
+        const field = fieldAt(bytes, at);
+        missingBytes = field === undefined ? 1 : field.to - bytes.length;
+        if (field === undefined || missingBytes > 0) break;
+        onField(field, bytes);
+        leftBytes -= field.to - at;
+        at = field.to;
+      }
+    }
+    pending = [bytes.subarray(at)];
   };
 }
 

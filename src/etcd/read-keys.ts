@@ -1,8 +1,12 @@
+import { setImmediate as requestSent } from 'node:timers/promises';
+import { fromBinary } from '@bufbuild/protobuf';
 import { toHex } from './admin-answers.ts';
 import type { EtcdClient } from './client.ts';
 import { isTooLarge } from './error.ts';
-import { KV, type KeyValue, type RangeResponse } from './proto/etcd_pb.js';
-import { rpc } from './rpc.ts';
+import { fieldsOf } from './fields.ts';
+import { sentKeyValue, type StoredKeyValue } from './key-value.ts';
+import { KV, type RangeResponse, RangeResponseSchema } from './proto/etcd_pb.js';
+import { undecodedRpc } from './rpc.ts';
 
 const firstKeys = 100;
 const mostKeys = 20_000;
@@ -18,11 +22,13 @@ const none = Buffer.alloc(0);
 /** Beyond this, counting takes longer than reading a page. */
 const quicklyCounted = 50_000;
 
-/** Reads every key below `prefix` at `revision` from one member, in order, linearizable. Throws `EtcdError`. */
-export const readKeys = (
+type Answer = Omit<RangeResponse, 'kvs'> & { readonly kvs: readonly StoredKeyValue[] };
+
+/** Reads every key below `prefix` at `revision` from one member, in order and in pages, linearizable. Throws `EtcdError`. */
+export const readPages = (
   client: EtcdClient,
   { revision, prefix = none }: { readonly revision: number; readonly prefix?: Buffer },
-): AsyncGenerator<KeyValue, void> =>
+): AsyncGenerator<Answer['kvs'], void> =>
   inPages(prefix, async (page) => {
     try {
       return await range(client, { ...page, revision });
@@ -32,6 +38,13 @@ export const readKeys = (
     }
   });
 
+/** The same, one key at a time, which is slower. */
+export async function* readKeys(
+  ...request: Parameters<typeof readPages>
+): AsyncGenerator<StoredKeyValue, void> {
+  for await (const page of readPages(...request)) yield* page;
+}
+
 /**
  * Reads keys a page at a time. etcd counts up to the end of a range for each of its pages, so in a large keyspace a
  * range ends where the names of the keys change: otherwise reading takes quadratic time. `read` returns undefined for a
@@ -39,26 +52,34 @@ export const readKeys = (
  */
 export async function* inPages(
   prefix: Buffer,
-  read: (page: Page) => Promise<Pick<RangeResponse, 'kvs' | 'more' | 'count'> | undefined>,
-): AsyncGenerator<KeyValue, void> {
+  read: (page: Page) => Promise<Pick<Answer, 'kvs' | 'more' | 'count'> | undefined>,
+): AsyncGenerator<Answer['kvs'], void> {
   const last = endOf(prefix);
   let from = prefix.length === 0 ? zero : prefix;
   let within = prefix;
   let limit = firstKeys;
+  let taken: Answer['kvs'] = [];
   for (;;) {
     const end = endOf(within);
-    const page = await read({ from, end, limit });
+    // The member prepares this page while the caller works on the last one, or gives up.
+    const reading = read({ from, end, limit });
+    reading.catch(() => undefined); // thrown below
+    if (taken.length > 0) {
+      await requestSent();
+      yield taken;
+    }
+    const page = await reading;
+    taken = page?.kvs ?? [];
     if (page === undefined) {
       limit = Math.ceil(limit / mostGrowth);
       continue;
     }
     const { kvs, more, count } = page;
-    yield* kvs;
     const [begin, newest] = [kvs[0]?.key, kvs.at(-1)?.key];
     if (more && begin && newest) {
       from = Buffer.concat([newest, zero]);
       if (count > quicklyCounted) within = from.subarray(0, sharedBytes(begin, newest) + 1);
-    } else if (end.equals(last)) return;
+    } else if (end.equals(last)) return yield kvs;
     else {
       from = end;
       within = kvs.length < limit / mostGrowth ? end.subarray(0, -1) : end;
@@ -97,7 +118,7 @@ function sharedBytes(a: Uint8Array, b: Uint8Array): number {
 }
 
 /** Keeps pages near `pageBytes`. */
-function limitAfter(kvs: readonly KeyValue[], limit: number): number {
+function limitAfter(kvs: Answer['kvs'], limit: number): number {
   if (kvs.length === 0) return limit;
   const bytes = kvs.reduce((sum, { key, value }) => sum + key.length + value.length, 0);
   const fitting = Math.round((kvs.length * pageBytes) / bytes);
@@ -110,12 +131,20 @@ interface Page {
   readonly limit: number;
 }
 
-function range(
+async function range(
   client: EtcdClient,
   { from, end, revision, limit }: Page & { readonly revision: number },
-): Promise<RangeResponse> {
+): Promise<Answer> {
   const request = { key: from, rangeEnd: end, revision: BigInt(revision), limit: BigInt(limit) };
   // A single value may have any size.
   const mostBytes = limit > 1 ? mostPageBytes : undefined;
-  return rpc(client, KV.method.range, request, pageWithinMs, mostBytes);
+  const message = await undecodedRpc(client, KV.method.range, request, pageWithinMs, mostBytes);
+  const kvs: StoredKeyValue[] = [];
+  const rest: Buffer[] = [];
+  for (const field of fieldsOf(message)) {
+    if (field.number === RangeResponseSchema.field.kvs.number)
+      kvs.push(sentKeyValue(message.subarray(field.from, field.to)));
+    else rest.push(message.subarray(field.begin, field.to));
+  }
+  return { ...fromBinary(RangeResponseSchema, Buffer.concat(rest)), kvs };
 }

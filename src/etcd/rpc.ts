@@ -10,16 +10,26 @@ import { EtcdError } from './error.ts';
 import type { RpcMethod } from './method.ts';
 import { encoded } from './requests.ts';
 
-/** Sends a typed call; throws `EtcdError`, also for an answer above `mostBytes`. */
+/** Sends a typed call; throws `EtcdError`. */
 export async function rpc<I extends DescMessage, O extends DescMessage>(
   client: EtcdClient,
   method: RpcMethod<I, O>,
   request: MessageInitShape<I>,
   deadlineMs: number,
-  mostBytes?: number,
 ): Promise<MessageShape<O>> {
+  return fromBinary(method.output, await undecodedRpc(client, method, request, deadlineMs));
+}
+
+/** The same with the bytes of the answer; also throws for one above `mostBytes`. */
+export async function undecodedRpc<I extends DescMessage, O extends DescMessage>(
+  client: EtcdClient,
+  method: RpcMethod<I, O>,
+  request: MessageInitShape<I>,
+  deadlineMs: number,
+  mostBytes?: number,
+): Promise<Buffer> {
   const { path, framed } = encoded(method, request);
   const end = await authorizedCall(client, path, framed, { deadlineMs, mostBytes });
-  if (end.kind === 'answer') return fromBinary(method.output, end.message);
+  if (end.kind === 'answer') return end.message;
   throw new EtcdError(method.name, client.target.member, end.failure);
 }

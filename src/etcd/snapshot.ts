@@ -64,7 +64,8 @@ async function* streamOnce(
       const taken = chunks;
       chunks = [];
       held = 0;
-      yield* taken;
+      // Joined, because each write costs more than a copy.
+      if (taken.length > 0) yield Buffer.concat(taken);
       if (chunks.length > 0) continue;
       if (end !== undefined) return end.failure;
       stream?.resume();

@@ -17,11 +17,16 @@ export interface RpcStream {
 }
 
 export interface RpcHandlers {
-  onMessage(message: Buffer): void;
+  readonly onMessage: (message: Buffer) => void;
   /** Called once at the end; `undefined` means OK. */
   onEnd(failure: CallFailure | undefined): void;
   /** A larger message ends the call before it takes that much memory. */
   readonly mostBytes?: number | undefined;
+}
+
+/** For a caller that takes the messages apart itself. */
+interface ChunkHandlers extends Pick<RpcHandlers, 'onEnd'> {
+  readonly onChunk: (chunk: Buffer) => void;
 }
 
 /** Opens a gRPC call without a deadline. `metadata` contains names and values in turn. */
@@ -29,7 +34,7 @@ export function openStream(
   session: Session,
   path: string,
   metadata: readonly string[],
-  handlers: RpcHandlers,
+  handlers: RpcHandlers | ChunkHandlers,
 ): RpcStream {
   let error = 'connection lost';
   let ended = false;
@@ -39,22 +44,23 @@ export function openStream(
     handlers.onEnd(failure);
   };
   const stream = session.http2.request(headersOf(session, path, metadata));
-  const { mostBytes = Number.POSITIVE_INFINITY } = handlers;
-  const onFrameBytes = frameReader(
-    (message) => {
-      if (!ended) handlers.onMessage(message);
-    },
-    (bytes) => {
-      if (bytes <= mostBytes) return true;
-      end({ kind: 'lost', message: `the answer is too large: ${bytes} bytes`, isTooLarge: true });
-      stream.close(constants.NGHTTP2_CANCEL);
-      return false;
-    },
-  );
+  const readMessages = ({ onMessage, mostBytes = Number.POSITIVE_INFINITY }: RpcHandlers) =>
+    frameReader(
+      (message) => {
+        if (!ended) onMessage(message);
+      },
+      (bytes) => {
+        if (bytes <= mostBytes) return true;
+        end({ kind: 'lost', message: `the answer is too large: ${bytes} bytes`, isTooLarge: true });
+        stream.close(constants.NGHTTP2_CANCEL);
+        return false;
+      },
+    );
+  const onChunk = 'onChunk' in handlers ? handlers.onChunk : readMessages(handlers);
   session.streams += 1;
   stream.on('data', (chunk: Buffer) => {
     session.lastHeardMs = performance.now();
-    onFrameBytes(chunk);
+    if (!ended) onChunk(chunk);
   });
   stream.on('response', (headers) => {
     session.lastHeardMs = performance.now();

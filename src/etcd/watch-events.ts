@@ -1,10 +1,12 @@
 import { fromBinary, type MessageInitShape } from '@bufbuild/protobuf';
-import { BinaryReader } from '@bufbuild/protobuf/wire';
 import { acquireAuthorized } from './authorized-call.ts';
 import type { EtcdClient } from './client.ts';
+import { fieldsOf } from './fields.ts';
+import { fieldReader } from './frames.ts';
+import { sentKeyValue, type StoredKeyValue } from './key-value.ts';
 import { pathOf } from './method.ts';
 import {
-  type Event,
+  Event_EventType,
   EventSchema,
   Watch,
   type WatchRequestSchema,
@@ -16,36 +18,31 @@ import { openStream, type RpcHandlers, type RpcStream } from './stream.ts';
 
 type Request = NonNullable<MessageInitShape<typeof WatchRequestSchema>['requestUnion']>;
 
-interface Handlers extends Omit<RpcHandlers, 'onMessage'> {
-  onEvent(event: Event): void;
+/** An event of a watch, with keys and values as bytes. */
+export interface SentEvent {
+  readonly isPut: boolean;
+  /** Of a deletion, only key and revision. */
+  readonly kv: StoredKeyValue;
+  readonly prev?: StoredKeyValue | undefined;
+}
+
+interface Handlers extends Pick<RpcHandlers, 'onEnd'> {
+  onEvent(event: SentEvent): void;
   /** Called after the events of an answer. */
   onAnswer(answer: Omit<WatchResponse, 'events'>, hadEvents: boolean): void;
 }
 
-/** Unlike `client.watch`, it keeps keys as bytes, and never holds all events of an answer: decoded, they need 20 times its size. */
+/** Unlike `client.watch`, it holds only one event at a time: an answer has those of up to 1000 revisions. */
 export function watchEvents(client: EtcdClient, first: Request, handlers: Handlers) {
   let stream: RpcStream | undefined;
   const send = (requestUnion: Request): void =>
     stream?.send(encoded(Watch.method.watch, { requestUnion }).framed);
-  const onMessage = (message: Buffer): void => {
-    const rest: Buffer[] = [];
-    let hadEvents = false;
-    for (const reader = new BinaryReader(message); reader.pos < reader.len;) {
-      const begin = reader.pos;
-      const [field, type] = reader.tag();
-      if (field !== WatchResponseSchema.field.events.number) {
-        reader.skip(type);
-        rest.push(message.subarray(begin, reader.pos));
-        continue;
-      }
-      hadEvents = true;
-      handlers.onEvent(fromBinary(EventSchema, reader.bytes()));
-    }
-    handlers.onAnswer(fromBinary(WatchResponseSchema, Buffer.concat(rest)), hadEvents);
-  };
   const withdraw = acquireAuthorized(client, (session, headers, message) => {
     if (session === undefined) return handlers.onEnd({ kind: 'never-sent', message });
-    stream = openStream(session, pathOf(Watch.method.watch), headers, { ...handlers, onMessage });
+    stream = openStream(session, pathOf(Watch.method.watch), headers, {
+      onChunk: answerReader(handlers),
+      onEnd: (failure) => handlers.onEnd(failure),
+    });
     send(first);
   });
   const close = (): void => {
@@ -53,4 +50,36 @@ export function watchEvents(client: EtcdClient, first: Request, handlers: Handle
     stream?.cancel();
   };
   return { send, close };
+}
+
+function answerReader(handlers: Handlers): (chunk: Buffer) => void {
+  let rest: Buffer[] = [];
+  let hadEvents = false;
+  return fieldReader(
+    ({ number, begin, from, to }, bytes) => {
+      const isEvent = number === WatchResponseSchema.field.events.number;
+      hadEvents ||= isEvent;
+      if (isEvent) handlers.onEvent(eventIn(bytes.subarray(from, to)));
+      else rest.push(bytes.subarray(begin, to));
+    },
+    () => {
+      handlers.onAnswer(fromBinary(WatchResponseSchema, Buffer.concat(rest)), hadEvents);
+      rest = [];
+      hadEvents = false;
+    },
+  );
+}
+
+function eventIn(message: Buffer): SentEvent {
+  const { field } = EventSchema;
+  let isPut = true;
+  let kv: StoredKeyValue | undefined;
+  let prev: StoredKeyValue | undefined;
+  for (const { number, from, to } of fieldsOf(message)) {
+    if (number === field.type.number) isPut = message[from] === Event_EventType.PUT;
+    else if (number === field.kv.number) kv = sentKeyValue(message.subarray(from, to));
+    else if (number === field.prevKv.number) prev = sentKeyValue(message.subarray(from, to));
+  }
+  if (kv === undefined) throw new Error('etcd sent a watch event without a key');
+  return { isPut, kv, prev };
 }

@@ -158,7 +158,7 @@ function kindOf(response: WatchResponse): WatchRecord['kind'] {
   return response.events.length > 0 ? 'events' : 'progress';
 }
 
-export function eventOf(event: Event): WatchEvent {
+function eventOf(event: Event): WatchEvent {
   const { kv } = event;
   if (kv === undefined) throw new Error('etcd sent a watch event without a key');
   const prev = prevOf(event.prevKv);

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { fromBinary } from '@bufbuild/protobuf';
 import { expect, test } from 'vitest';
-import type { StoredKeyValue } from '../../src/backup/snapshot/key-value.ts';
+import type { StoredKeyValue } from '../../src/etcd/key-value.ts';
 import { openSnapshot } from '../../src/backup/snapshot/open-snapshot.ts';
 import { liveKeys } from '../../src/backup/snapshot/revisions.ts';
 import { openSnapshotFile } from '../../src/backup/snapshot/snapshot-file.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { KeyValue } from '../../src/etcd/proto/etcd_pb.js';
+import type { StoredKeyValue as KeyValue } from '../../src/etcd/key-value.ts';
 import { endOf, inPages } from '../../src/etcd/read-keys.ts';
 
 const zero = Buffer.of(0);
@@ -29,7 +29,7 @@ async function read(keys: readonly Buffer[], prefix = Buffer.alloc(0)) {
     return Promise.resolve({ kvs, count: BigInt(count), more: kvs.length < count });
   });
   const found: Uint8Array[] = [];
-  for await (const { key } of answers) found.push(key);
+  for await (const kvs of answers) for (const { key } of kvs) found.push(key);
   return { found, counted, pages };
 }
 
@@ -63,7 +63,7 @@ test('reads a page that is too large again with fewer keys', async () => {
     const kvs = [{ key: zero, value: zero }] as unknown as KeyValue[];
     return Promise.resolve(limit > 7 ? undefined : { kvs, more: false, count: 1n });
   });
-  for await (const { key } of keys) expect(key).toBe(zero);
+  for await (const [kv] of keys) expect(kv?.key).toBe(zero);
   expect(limits).toEqual([100, 25, 7]);
 });
 

@@ -1,16 +1,17 @@
 import type { EtcdClient } from '../../etcd/client.ts';
-import { readKeys } from '../../etcd/read-keys.ts';
+import { readPages } from '../../etcd/read-keys.ts';
+import { allSettled } from '../../lib/all-settled.ts';
 import type { Rehearsal } from '../../record/rehearsal.ts';
-import { fingerprint, FingerprintSet } from '../snapshot/fingerprints.ts';
-import type { StoredKeyValue } from '../snapshot/key-value.ts';
+import { fingerprint, FingerprintSet, FingerprintSum } from '../snapshot/fingerprints.ts';
+import type { StoredKeyValue } from '../../etcd/key-value.ts';
 import {
   requireUnchanged,
   type SnapshotSummary,
   usualPrefixDepth,
 } from '../snapshot/open-snapshot.ts';
 import { prefixCounter, type PrefixCounts } from '../snapshot/prefixes.ts';
-import { storedKeys } from '../snapshot/stored-keys.ts';
-import { recordOf, storedOf } from './key-record.ts';
+import { eachKey, storedPages } from '../snapshot/stored-keys.ts';
+import { recordOf } from './key-record.ts';
 
 export interface Difference {
   /** `lost`: only in the file; `extra`: only in the cluster. */
@@ -36,32 +37,31 @@ export interface CompareOptions {
 }
 
 /**
- * Compares every live key of a snapshot with what a member serves. Memory stays bounded: it holds
- * 128 bits of a hash per key of the file, and a page of served keys. Only if they differ, both are
- * read again to find out how. Throws `EtcdError`.
+ * Compares every live key of a snapshot with what a member serves. It reads both at the same time, and sums up a
+ * hash of each key. Only if the sums differ, both are read again to find out how. Throws `EtcdError`.
  */
 export async function compareKeyspace(
   snapshot: SnapshotSummary,
   client: EtcdClient,
   { revision = snapshot.revision, prefixDepth = usualPrefixDepth }: CompareOptions = {},
 ): Promise<Comparison> {
-  const expected = new FingerprintSet();
-  for await (const kv of storedKeys(snapshot)) expected.add(recordOf(kv));
   const listed = snapshot.prefixes.rows.map(({ prefix }) => prefix);
   const prefixes = prefixCounter(prefixDepth, listed);
-  let matched = 0;
-  let served = 0;
-  for await (const answer of readKeys(client, { revision })) {
-    const kv = storedOf(answer);
-    served += 1;
-    if (expected.has(recordOf(kv))) matched += 1;
-    prefixes.add(kv.key, kv.key.length + kv.value.length);
-  }
-  const counts = { served, matched, prefixes: prefixes.counts() };
-  if (matched === snapshot.keys && matched === served)
-    return { ...counts, lost: 0, changed: 0, extra: 0, differences: [] };
+  const [inFile, inCluster] = [new FingerprintSum(), new FingerprintSum()];
+  await allSettled([
+    eachKey(readPages(client, { revision }), (kv) => {
+      inCluster.add(recordOf(kv));
+      prefixes.add(kv.key, kv.key.length + kv.value.length);
+    }),
+    eachKey(storedPages(snapshot), (kv) => inFile.add(recordOf(kv))),
+  ]);
+  const served = inCluster.count;
+  const counts = { served, prefixes: prefixes.counts() };
+  if (served === snapshot.keys && inCluster.equals(inFile))
+    return { ...counts, matched: served, lost: 0, changed: 0, extra: 0, differences: [] };
   await requireUnchanged(snapshot);
-  return { ...counts, ...(await differencesOf(snapshot, client, revision)) };
+  const found = await differencesOf(snapshot, client, revision);
+  return { ...counts, matched: served - found.changed - found.extra, ...found };
 }
 
 const mostDifferences = 20;
@@ -73,25 +73,24 @@ async function differencesOf(
 ): Promise<Pick<Comparison, 'lost' | 'changed' | 'extra' | 'differences'>> {
   const names = new FingerprintSet();
   const records = new FingerprintSet();
-  for await (const kv of storedKeys(snapshot)) {
+  await eachKey(storedPages(snapshot), (kv) => {
     names.add(fingerprint(kv.key));
     records.add(recordOf(kv));
-  }
+  });
   const servedNames = new FingerprintSet();
   const counts = { lost: 0, changed: 0, extra: 0 };
   const changed = new Map<string, StoredKeyValue>();
   const differences: Difference[] = [];
-  for await (const answer of readKeys(client, { revision })) {
-    const kv = storedOf(answer);
+  await eachKey(readPages(client, { revision }), (kv) => {
     servedNames.add(fingerprint(kv.key));
-    if (records.has(recordOf(kv))) continue;
+    if (records.has(recordOf(kv))) return;
     const isChanged = names.has(fingerprint(kv.key));
     counts[isChanged ? 'changed' : 'extra'] += 1;
     if (isChanged && changed.size < mostDifferences) changed.set(kv.key.toString('latin1'), kv);
     if (!isChanged && counts.extra <= mostDifferences)
       differences.push({ kind: 'extra', key: kv.key, served: kv });
-  }
-  for await (const kv of storedKeys(snapshot)) {
+  });
+  await eachKey(storedPages(snapshot), (kv) => {
     const { key } = kv;
     const served = changed.get(key.toString('latin1'));
     if (served !== undefined) differences.push({ kind: 'changed', key, inFile: kv, served });
@@ -99,7 +98,7 @@ async function differencesOf(
       counts.lost += 1;
       if (counts.lost <= mostDifferences) differences.push({ kind: 'lost', key, inFile: kv });
     }
-  }
+  });
   return { ...counts, differences: differences.toSorted(bySeverity).slice(0, mostDifferences) };
 }
 

@@ -1,20 +1,19 @@
 import type { KeyValue } from '../../etcd/proto/etcd_pb.js';
 import { fingerprint, type Fingerprint } from '../snapshot/fingerprints.ts';
-import type { StoredKeyValue } from '../snapshot/key-value.ts';
+import type { StoredKeyValue } from '../../etcd/key-value.ts';
 
 /** Hashes everything that a restore must keep: key, value, revisions, version and lease. */
 export function recordOf(kv: StoredKeyValue): Fingerprint {
   const { key, value, createRevision, modRevision, version, lease } = kv;
-  const head = Buffer.allocUnsafe(headBytes);
-  head.writeDoubleLE(createRevision, 0);
-  head.writeDoubleLE(modRevision, 8);
-  head.writeDoubleLE(version, 16);
-  head.writeBigInt64LE(BigInt.asIntN(64, lease), 24);
-  head.writeUInt32LE(key.length, 32);
-  return fingerprint(Buffer.concat([head, key, value]));
+  const numbers = [createRevision, modRevision, version];
+  if (lease !== 0n)
+    numbers.push(Number(BigInt.asIntN(32, lease)), Number(BigInt.asIntN(32, lease >> 32n)));
+  return fingerprint(key, value, numbers);
 }
 
-const headBytes = 36;
+/** Whether both exist, and a restore could have made one of the other. */
+export const isSameRecord = (one: StoredKeyValue | undefined, other: StoredKeyValue): boolean =>
+  one !== undefined && recordOf(one).join() === recordOf(other).join();
 
 /** Converts a key from an answer of etcd into the type of those in a file. */
 export const storedOf = ({ key, value, ...kv }: KeyValue): StoredKeyValue => ({

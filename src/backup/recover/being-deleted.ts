@@ -1,20 +1,24 @@
 import { z } from 'zod';
+import { startsWith } from '../../lib/starts-with.ts';
 
 /**
  * Whether a value is an object that Kubernetes is deleting. Written back, it is deleted again, and a namespace with
- * everything in it. Bytes that are no text may be replaced.
+ * everything in it.
  */
-export function isBeingDeleted(value: string): boolean {
-  if (value.startsWith('k8s\0')) return markedProtobuf.test(value);
-  if (!value.includes('"deletionTimestamp":"')) return false;
+export function isBeingDeleted(value: Buffer | undefined): boolean {
+  if (value === undefined) return false;
+  if (startsWith(value, protobufHead)) return markedProtobuf.test(value.toString('latin1'));
+  if (!value.includes(jsonMark)) return false;
   try {
     // Other fields, and objects within the object, can have this name, too.
-    return markedJson.safeParse(JSON.parse(value)).success;
+    return markedJson.safeParse(JSON.parse(value.toString())).success;
   } catch {
     return false;
   }
 }
 
+const protobufHead = Buffer.from('k8s\0');
+const jsonMark = Buffer.from('"deletionTimestamp":"');
 /** The time of the deletion (field 9) follows that of the creation (8). */
 // oxlint-disable-next-line no-control-regex -- tags of protobuf
 const markedProtobuf = /B\x08\x08[^]{2,5}\x10\0J\x08/;

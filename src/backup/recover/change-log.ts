@@ -1,4 +1,4 @@
-import type { WatchEvent } from '../../record/history/operation.ts';
+import type { SentEvent } from '../../etcd/watch-events.ts';
 import { isBeingDeleted, namespaceIn, namespaceOf } from './being-deleted.ts';
 
 /** Keys that one revision deleted or overwrote. */
@@ -12,7 +12,7 @@ export interface Change {
 
 export interface ChangeLog {
   /** Takes events by ascending revision. */
-  add(event: WatchEvent): void;
+  add(event: SentEvent): void;
   /** The newest first, only some of each kind. The largest stays, however old. */
   newest(kind: Change['kind']): readonly Change[];
   /** Number of revisions with deletions or overwrites. */
@@ -53,10 +53,10 @@ export function changeLog(): ChangeLog {
   let firstDeleted: number | undefined;
   let deletions: Deletion[] = [];
   const namespaces = new Map<string | undefined, Deletion | undefined>();
-  const follow = (key: string, revision: number, prev: WatchEvent['prev']): void => {
+  const follow = (key: string, revision: number, prev: SentEvent['prev']): void => {
     const isNew = revision - end > oneGoRevisions;
     // This deletion began with the mark.
-    if (deletions.length > 0 && isBeingDeleted(prev?.value ?? '')) {
+    if (deletions.length > 0 && isBeingDeleted(prev?.value)) {
       if (!isNew) end = revision;
       return;
     }
@@ -91,23 +91,24 @@ export function changeLog(): ChangeLog {
     changes += 1;
   };
   return {
-    add(event) {
-      if (event.type === 'put') {
-        const { key, value, version, modRevision } = event.kv;
-        if (version > 1) note(modRevision, 'changed', key);
+    add({ isPut, kv, prev }) {
+      const { value, version, modRevision } = kv;
+      if (isPut) {
+        if (version > 1) note(modRevision, 'changed', kv.key.toString());
         // Kubernetes first marks an object, and removes its key later.
         if (!isBeingDeleted(value)) return;
-        follow(key, modRevision, event.prev);
+        const key = kv.key.toString();
+        follow(key, modRevision, prev);
         const name = namespaceIn(key);
-        if (name && !isBeingDeleted(event.prev?.value ?? ''))
-          namespaces.set(name, deletions.at(-1));
-      } else if (event.prev?.lease === undefined) {
-        follow(event.key, event.modRevision, event.prev);
-        namespaces.delete(namespaceIn(event.key));
-        note(event.modRevision, 'deleted', event.key);
+        if (name && !isBeingDeleted(prev?.value)) namespaces.set(name, deletions.at(-1));
+      } else if (!prev?.lease) {
+        const key = kv.key.toString();
+        follow(key, modRevision, prev);
+        namespaces.delete(namespaceIn(key));
+        note(modRevision, 'deleted', key);
       } else {
         expired += 1;
-        lastExpired = event.modRevision;
+        lastExpired = modRevision;
       }
     },
     newest: (kind) => newest[kind],

@@ -1,8 +1,7 @@
 import type { EtcdClient } from '../../etcd/client.ts';
 import { countKeys, readKeys } from '../../etcd/read-keys.ts';
-import { storedOf } from '../compare/key-record.ts';
 import { fingerprint, FingerprintSet } from '../snapshot/fingerprints.ts';
-import type { StoredKeyValue } from '../snapshot/key-value.ts';
+import type { StoredKeyValue } from '../../etcd/key-value.ts';
 
 /** The keys below a prefix now, as hashes: up to 92 bytes of memory for each. */
 export interface CurrentKeys {
@@ -21,8 +20,7 @@ export async function readCurrent(client: EtcdClient, prefix: Buffer): Promise<C
   const names = new FingerprintSet();
   const values = new FingerprintSet();
   let oldest: CurrentKeys['oldest'];
-  for await (const answer of readKeys(client, { revision, prefix })) {
-    const kv = storedOf(answer);
+  for await (const kv of readKeys(client, { revision, prefix })) {
     if (kv.createRevision < (oldest?.createRevision ?? Infinity)) oldest = kv;
     names.add(fingerprint(kv.key));
     values.add(valuePrint(kv, kv.lease !== 0n));
@@ -41,8 +39,5 @@ export async function readCurrent(client: EtcdClient, prefix: Buffer): Promise<C
   };
 }
 
-function valuePrint({ key, value }: StoredKeyValue, hasLease: boolean): string {
-  const head = Buffer.alloc(5, Number(hasLease));
-  head.writeUInt32LE(key.length);
-  return fingerprint(Buffer.concat([head, key, value]));
-}
+const valuePrint = ({ key, value }: StoredKeyValue, hasLease: boolean) =>
+  fingerprint(key, value, [Number(hasLease)]);

@@ -1,20 +1,9 @@
-import type { EtcdClient } from '../../etcd/client.ts';
-import { readKeys } from '../../etcd/read-keys.ts';
-import { storedKeys } from '../snapshot/stored-keys.ts';
-import { storedOf } from '../compare/key-record.ts';
-import type { StoredKeyValue } from '../snapshot/key-value.ts';
+import type { StoredKeyValue } from '../../etcd/key-value.ts';
+import { startsWith } from '../../lib/starts-with.ts';
+import { storedPages } from '../snapshot/stored-keys.ts';
 
-/** Reads the keys below `prefix` as they were at a revision that is not compacted. Throws `EtcdError`. */
-export async function* keysAt(
-  client: EtcdClient,
-  prefix: Buffer,
-  revision: number,
-): AsyncGenerator<StoredKeyValue, void> {
-  for await (const answer of readKeys(client, { revision, prefix })) yield storedOf(answer);
-}
-
-/** Reads them from a verified backup. */
+/** Reads the keys below `prefix` from a verified backup. */
 export async function* keysIn(path: string, prefix: Buffer): AsyncGenerator<StoredKeyValue, void> {
-  for await (const kv of storedKeys({ path }))
-    if (kv.key.subarray(0, prefix.length).equals(prefix)) yield kv;
+  for await (const page of storedPages({ path }))
+    yield* page.filter(({ key }) => startsWith(key, prefix));
 }

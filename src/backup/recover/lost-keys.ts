@@ -1,4 +1,4 @@
-import type { StoredKeyValue } from '../snapshot/key-value.ts';
+import type { StoredKeyValue } from '../../etcd/key-value.ts';
 import type { CurrentKeys } from './current-keys.ts';
 
 export interface LostKey {

@@ -2,7 +2,7 @@ import type { EtcdClient } from '../../etcd/client.ts';
 import { EtcdError, needsLogin } from '../../etcd/error.ts';
 import { KV } from '../../etcd/proto/etcd_pb.js';
 import { rpc } from '../../etcd/rpc.ts';
-import type { StoredKeyValue } from '../snapshot/key-value.ts';
+import type { StoredKeyValue } from '../../etcd/key-value.ts';
 import { isBeingDeleted, namespaceIn, namespaceOf } from './being-deleted.ts';
 
 /** A namespace that is gone, or that Kubernetes is still deleting. */
@@ -55,7 +55,7 @@ function namespaceKeysOf({ key, value }: StoredKeyValue): string[] {
 /** A namespace that the user may not read counts as present. */
 async function stateOf(client: EtcdClient, key: string): Promise<State> {
   const now = await stored(client, key);
-  if (now?.length !== 0) return isBeingDeleted(now?.[0]?.value ?? '') ? 'being-deleted' : 'present';
+  if (now?.length !== 0) return isBeingDeleted(now?.[0]?.value) ? 'being-deleted' : 'present';
   // Where the API servers keep namespaces, there is `default`, which cannot be deleted.
   const usual = await stored(client, key.replace(/[^/]+$/, 'default'));
   return usual?.length ? 'gone' : 'present';
@@ -78,7 +78,7 @@ const hasNamespace = (key: string): boolean =>
 async function stored(client: EtcdClient, key: string) {
   try {
     const { kvs } = await rpc(client, KV.method.range, { key: Buffer.from(key) }, readWithinMs);
-    return kvs.map(({ value }) => ({ value: Buffer.from(value).toString('latin1') }));
+    return kvs.map(({ value }) => ({ value: Buffer.from(value) }));
   } catch (error) {
     if (error instanceof EtcdError && needsLogin(error.details)) return undefined;
     throw error;

@@ -5,9 +5,8 @@ import { countKeys, endOf } from '../../etcd/read-keys.ts';
 import { supports } from '../../etcd/releases/features.ts';
 import { hasFlaw } from '../../etcd/releases/releases.ts';
 import { watchEvents } from '../../etcd/watch-events.ts';
-import { eventOf } from '../../etcd/watch.ts';
+import { startsWith } from '../../lib/starts-with.ts';
 import { DrillError, messageOf } from '../../lib/errors.ts';
-import { type WatchEvent, revisionOf } from '../../record/history/operation.ts';
 import { type ChangeLog, changeLog } from './change-log.ts';
 
 export interface Changes {
@@ -17,14 +16,14 @@ export interface Changes {
   readonly to: number;
   /** Changes before `from` were compacted, so they are unknown. */
   readonly isCompacted: boolean;
-  readonly log: ChangeLog;
+  readonly log: Omit<ChangeLog, 'add'>;
 }
 
 /** A busy member needs more than a minute for an answer with a million events. */
 const silentWithinMs = 300_000;
 const askEveryMs = 200;
-/** An answer has the events of up to 1000 revisions. */
-const mostAnswerBytes = 64 << 20;
+/** The code of gRPC with which etcd refuses to send an answer above 2 GB. */
+const resourceExhausted = 8;
 
 /** etcd reads all keys of these revisions again, which slows a member down that many clients use. */
 const usualRevisions = 100_000;
@@ -90,7 +89,7 @@ interface WatchedRange {
   readonly to: number;
   /** Whether a progress notification tells the end. */
   readonly isTold: boolean;
-  /** Splits large answers, for which etcd needs much time if they have many small events. */
+  /** Splits large answers. Only as a last resort: it takes etcd up to 16 times as long. */
   readonly fragment: boolean;
 }
 
@@ -111,6 +110,7 @@ function watchUntil(
   let lacksPrevious = false;
   // Every revision has an event in the whole keyspace, so there the last one tells the end.
   const watched = Buffer.from(isTold ? prefix : '');
+  const listed = Buffer.from(prefix);
   const value = {
     key: watched.length === 0 ? Buffer.of(0) : watched,
     rangeEnd: endOf(watched),
@@ -132,12 +132,11 @@ function watchUntil(
     client,
     { case: 'createRequest', value },
     {
-      onEvent(sent) {
-        const event = eventOf(sent);
-        newest = revisionOf(event);
-        if (newest < from || newest > to || !keyOf(event).startsWith(prefix)) return;
+      onEvent(event) {
+        newest = event.kv.modRevision;
+        if (newest < from || newest > to || !startsWith(event.kv.key, listed)) return;
         log.add(event);
-        lacksPrevious ||= event.type === 'delete' && event.prev === undefined;
+        lacksPrevious ||= !event.isPut && event.prev === undefined;
       },
       onAnswer(answer, hadEvents) {
         silent.refresh();
@@ -149,12 +148,11 @@ function watchUntil(
         else if (isEnd) resolve({ log, lacksPrevious });
       },
       onEnd: (failure) =>
-        failure?.isTooLarge
+        failure?.kind === 'status' && failure.code === resourceExhausted && !fragment
           ? resolve({ tooLarge: true })
           : reject(
               new DrillError(`${member} ended the watch: ${failure?.message ?? 'no reason given'}`),
             ),
-      ...(!fragment && { mostBytes: mostAnswerBytes }),
     },
   );
   const ask = (): void => handle.send({ case: 'progressRequest', value: {} });
@@ -166,7 +164,6 @@ function watchUntil(
   });
 }
 
-const keyOf = (event: WatchEvent): string => (event.type === 'put' ? event.kv.key : event.key);
 function refused(member: string, reason: string, isTold: boolean): DrillError {
   const advice = isTold
     ? ''

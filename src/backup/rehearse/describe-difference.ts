@@ -1,6 +1,6 @@
 import { bytes, visible } from '../../lib/format.ts';
 import type { Difference } from '../compare/compare-keyspace.ts';
-import type { StoredKeyValue } from '../snapshot/key-value.ts';
+import type { StoredKeyValue } from '../../etcd/key-value.ts';
 import { type PrefixCounts, prefixOf } from '../snapshot/prefixes.ts';
 
 /** Without `showValues`, the text has only the prefix under which the file counts the key. */

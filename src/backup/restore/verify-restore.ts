@@ -2,14 +2,14 @@ import { openAdmin } from '../../etcd/admin.ts';
 import type { Alarm, MemberInfo } from '../../etcd/admin-answers.ts';
 import { EtcdError } from '../../etcd/error.ts';
 import type { EtcdClient } from '../../etcd/client.ts';
-import { readKeys } from '../../etcd/read-keys.ts';
+import { readPages } from '../../etcd/read-keys.ts';
 import { restoreAgain } from '../../etcd/stale-entries.ts';
 import { DrillError, exitCode, messageOf } from '../../lib/errors.ts';
 import { amount } from '../../lib/format.ts';
 import { type Comparison, compareKeyspace } from '../compare/compare-keyspace.ts';
 import { fingerprint, FingerprintSet } from '../snapshot/fingerprints.ts';
 import type { SnapshotSummary } from '../snapshot/open-snapshot.ts';
-import { storedKeys } from '../snapshot/stored-keys.ts';
+import { eachKey, storedPages } from '../snapshot/stored-keys.ts';
 import { membersOf, type VerifiedBackup, verifyBackup } from '../take/verify-backup.ts';
 import { isChosenStart } from './choose-bump.ts';
 import { notComparable } from './not-comparable.ts';
@@ -144,21 +144,18 @@ async function refuseStaleMembers(client: EtcdClient, version: string): Promise<
 
 async function countSince(client: EtcdClient, summary: SnapshotSummary) {
   const [names, pairs] = [new FingerprintSet(), new FingerprintSet()];
-  for await (const { key, value } of readKeys(client, { revision: 0 })) {
-    names.add(fingerprint(Buffer.from(key)));
-    pairs.add(pairOf(key, value));
-  }
+  await eachKey(readPages(client, { revision: 0 }), ({ key, value }) => {
+    names.add(fingerprint(key));
+    pairs.add(fingerprint(key, value));
+  });
   const counts = { goneKeys: 0, changedKeys: 0 };
-  for await (const { key, value, lease } of storedKeys(summary)) {
-    if (lease !== 0n) continue;
+  await eachKey(storedPages(summary), ({ key, value, lease }) => {
+    if (lease !== 0n) return;
     if (!names.has(fingerprint(key))) counts.goneKeys += 1;
-    else if (!pairs.has(pairOf(key, value))) counts.changedKeys += 1;
-  }
+    else if (!pairs.has(fingerprint(key, value))) counts.changedKeys += 1;
+  });
   return counts;
 }
-
-const pairOf = (key: Uint8Array, value: Uint8Array) =>
-  fingerprint(Buffer.concat([Buffer.from(`${key.length} `), key, value]));
 
 function unhashed(error: unknown): undefined {
   if (error instanceof DrillError && error.code === exitCode.inconclusive) return undefined;

@@ -10,7 +10,7 @@ import { readBuckets } from './bolt/buckets.ts';
 import { walk } from './bolt/walk.ts';
 import type { BoltItem } from './bolt/node.ts';
 import { damaged } from './damaged.ts';
-import { bigVarint } from './key-value.ts';
+import { bigVarint } from '../../etcd/key-value.ts';
 import type { SnapshotFile } from './snapshot-file.ts';
 
 /** What a snapshot has besides the keyspace. It lacks the id of the cluster. */

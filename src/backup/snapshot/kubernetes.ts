@@ -1,4 +1,5 @@
-import type { StoredKeyValue } from './key-value.ts';
+import type { StoredKeyValue } from '../../etcd/key-value.ts';
+import { startsWith } from '../../lib/starts-with.ts';
 
 /** What a snapshot says about the Kubernetes cluster that it serves. */
 export interface Kubernetes {
@@ -34,7 +35,7 @@ export function prefixIn({
   value,
 }: Pick<StoredKeyValue, 'key' | 'value'>): Buffer | undefined {
   const length = key.length - systemNamespace.length + 1;
-  const isNamespace = length > 0 && key.subarray(length - 1).equals(systemNamespace);
+  const isNamespace = startsWith(key, systemNamespace, length - 1);
   if (!isNamespace || !isObject(value)) return undefined;
   // A custom resource may be called `namespaces`, too. It is below the name of its group.
   const group = key.toString().split('/').at(-3);
@@ -65,21 +66,23 @@ export function kubernetesReader(prefixes: readonly Buffer[] = []): {
   let otherOwner: Kubernetes['otherOwner'];
   return {
     add({ key, value }) {
-      if (key.subarray(0, bootstrap.length).equals(bootstrap)) hasBootstrap = true;
-      const root = roots.find((each) => key.subarray(0, each.length).equals(each));
+      if (startsWith(key, bootstrap)) hasBootstrap = true;
+      const root = roots.find((each) => startsWith(key, each));
       if (root === undefined) return;
       if (ofOpenShift.includes(root) && isObject(value)) otherOwner = 'OpenShift';
       hasObject ||= isObject(value);
       const path = key.toString('utf8', root.length);
-      const isEncrypted = value.subarray(0, encrypted.length).equals(encrypted);
+      const isEncrypted = startsWith(value, encrypted);
       const named = resourceOf(path);
       const resource = counters.has(named) || counters.size < mostResources ? named : 'others';
-      const { objects, bytes } = counters.get(resource) ?? { objects: 0, bytes: 0 };
-      counters.set(resource, { objects: objects + 1, bytes: bytes + key.length + value.length });
+      const counter = counters.get(resource) ?? { objects: 0, bytes: 0 };
+      if (counter.objects === 0) counters.set(resource, counter);
+      counter.objects += 1;
+      counter.bytes += key.length + value.length;
       if (encryptedWith.size < mostKeys && isEncrypted) encryptedWith.add(encryptionOf(value));
       if (isShared && !usualRoots.includes(root)) return;
       if (path === 'clusterroles/system:talos-nodes') otherOwner = 'Talos';
-      const owner = ownObjects[path];
+      const owner = ownObjects.get(path);
       const isExternal = owner === 'kubeadm' && externalEtcd.test(value.toString('latin1'));
       if (owner) owners.add(isExternal ? 'service' : owner);
       isConfigEncrypted ||= owner === 'kubeadm' && isEncrypted;
@@ -149,15 +152,19 @@ const longestHead = 300;
 
 /** As protobuf, encrypted, as JSON or as CBOR. */
 const isObject = (value: Buffer): boolean =>
-  ['k8s\0', 'k8s:enc:'].some((head) => value.toString('latin1', 0, head.length) === head) ||
-  ['apiVersion', 'kind', 'metadata'].every((field) => value.includes(field));
+  startsWith(value, protobuf) ||
+  startsWith(value, encrypted) ||
+  usualFields.every((field) => value.includes(field));
+
+const protobuf = Buffer.from('k8s\0');
+const usualFields = ['apiVersion', 'kind', 'metadata'].map((field) => Buffer.from(field));
 
 /** An object that each distribution creates in every cluster. */
-const ownObjects: Readonly<Record<string, Distribution>> = {
-  'configmaps/kube-system/kubeadm-config': 'kubeadm',
-  'secrets/kube-system/k3s-serving': 'k3s',
-  'secrets/kube-system/rke2-serving': 'rke2',
-};
+const ownObjects = new Map<string, Distribution>([
+  ['configmaps/kube-system/kubeadm-config', 'kubeadm'],
+  ['secrets/kube-system/k3s-serving', 'k3s'],
+  ['secrets/kube-system/rke2-serving', 'rke2'],
+]);
 
 /** In the configuration of kubeadm, which old clusters store in JSON. */
 const externalEtcd = /\betcd:(\s|\\n)+external:/;

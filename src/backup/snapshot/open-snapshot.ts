@@ -1,15 +1,16 @@
 import { setImmediate as breathe } from 'node:timers/promises';
-import { createHash } from 'node:crypto';
 import { readSync } from 'node:fs';
 import { DrillError } from '../../lib/errors.ts';
+import { allSettled } from '../../lib/all-settled.ts';
 import type { Rehearsal } from '../../record/rehearsal.ts';
 import { unpacked } from '../packed/unpacked.ts';
 import { readClusterState, readLeaseIds } from './cluster-state.ts';
+import { type Hashing, startHashing } from './hashing.ts';
 import { isUsualPrefix, type Kubernetes, kubernetesReader, prefixIn } from './kubernetes.ts';
 import { prefixCounter, type PrefixCounts } from './prefixes.ts';
 import { revisions, type StoredRevision } from './revisions.ts';
 import { openSnapshotFile, type SnapshotFile, hashBytes } from './snapshot-file.ts';
-import { storedKeys } from './stored-keys.ts';
+import { eachKey, storedPages } from './stored-keys.ts';
 
 /** Facts about a snapshot file. It has no keys or values, only prefixes and counts. */
 export type SnapshotSummary = Rehearsal['snapshot'] & {
@@ -28,6 +29,8 @@ export interface OpenOptions {
   readonly skipHashCheck?: boolean;
   /** Gets every revision, newest first. */
   readonly visit?: (stored: StoredRevision) => void;
+  /** Has begun with this file while it was written. */
+  readonly hashing?: Hashing;
 }
 
 /**
@@ -36,7 +39,7 @@ export interface OpenOptions {
  */
 export async function openSnapshot(
   path: string,
-  { prefixDepth = usualPrefixDepth, skipHashCheck = false, visit }: OpenOptions = {},
+  { prefixDepth = usualPrefixDepth, skipHashCheck = false, visit, hashing }: OpenOptions = {},
 ): Promise<SnapshotSummary> {
   await using _ = await unpacked(path);
   using file = openSnapshotFile(path);
@@ -44,15 +47,11 @@ export async function openSnapshot(
     throw new DrillError(
       `${path} has no checksum: it is a raw copy of the database (\`member/snap/db\`), not a snapshot, so damaged values cannot be detected. It may also lack the last writes: give the data folders of the members to \`drill rescue\`. If nothing else is left, accept it with \`--skip-hash-check\`.`,
     );
-  const sha256 = await verifyHash(file);
-  const state = readClusterState(file);
-  const keyspace = await summarize(
-    file,
-    path,
-    prefixDepth,
-    state.members.map(({ name }) => name),
-    visit,
-  );
+  // A wrong checksum is reported first, because it explains all other damage.
+  const [sha256, { state, keyspace }] = await allSettled([
+    verifyHash(file, hashing),
+    readContent(file, prefixDepth, visit),
+  ]);
   return {
     path,
     sizeBytes: file.sizeBytes,
@@ -77,13 +76,19 @@ export async function requireUnchanged({
     );
 }
 
+async function readContent(file: SnapshotFile, prefixDepth: number, visit: OpenOptions['visit']) {
+  const state = readClusterState(file);
+  const memberNames = state.members.map(({ name }) => name);
+  return { state, keyspace: await summarize(file, prefixDepth, memberNames, visit) };
+}
+
 async function summarize(
   file: SnapshotFile,
-  path: string,
   prefixDepth: number,
   memberNames: readonly string[],
   visit: OpenOptions['visit'],
 ) {
+  const { path } = file.database;
   const prefixes = prefixCounter(prefixDepth);
   const kubernetes = kubernetesReader();
   const roots: Buffer[] = [];
@@ -132,7 +137,7 @@ async function summarize(
 /** Reads the file again: custom prefixes of API servers are known only after the first pass. */
 async function readerBelow(roots: readonly Buffer[], path: string) {
   const kubernetes = kubernetesReader(roots);
-  for await (const kv of storedKeys({ path })) kubernetes.add(kv);
+  await eachKey(storedPages({ path }), (kv) => kubernetes.add(kv));
   return kubernetes;
 }
 
@@ -142,18 +147,12 @@ const revisionsPerTurn = 20_000;
  * Compares the SHA-256 of the database with the one at the end, if there is one, and returns it. Throws a
  * `DrillError`.
  */
-async function verifyHash({ database, sizeBytes, isRaw, handle }: SnapshotFile): Promise<string> {
-  const hash = createHash('sha256');
-  const chunk = Buffer.allocUnsafe(chunkBytes);
+async function verifyHash(file: SnapshotFile, begun?: Hashing): Promise<string> {
+  const { database, sizeBytes, isRaw, handle } = file;
   const databaseBytes = isRaw ? sizeBytes : sizeBytes - hashBytes;
-  for (let at = 0; at < databaseBytes;) {
-    const read = readSync(handle, chunk, 0, Math.min(chunkBytes, databaseBytes - at), at);
-    if (read === 0) throw changed(database.path);
-    hash.update(chunk.subarray(0, read));
-    at += read;
-    await breathe(); // Lets other work run, such as the renewal of leases.
-  }
-  const found = hash.digest('hex');
+  await using hashing = begun ?? startHashing(handle);
+  const found = await hashing.digest(databaseBytes);
+  if (found === undefined) throw changed(database.path);
   if (isRaw) return found;
   const stored = Buffer.alloc(hashBytes);
   if (readSync(handle, stored, 0, hashBytes, databaseBytes) < hashBytes)
@@ -163,8 +162,6 @@ async function verifyHash({ database, sizeBytes, isRaw, handle }: SnapshotFile):
     `The snapshot ${database.path} is damaged: its SHA-256 is ${found}, expected ${stored.toString('hex')}. Copy it again, or use another backup.`,
   );
 }
-
-const chunkBytes = 2 ** 20;
 
 const changed = (path: string): DrillError =>
   new DrillError(

@@ -2,7 +2,7 @@ import { readBuckets } from './bolt/buckets.ts';
 import { walk } from './bolt/walk.ts';
 import { damaged } from './damaged.ts';
 import { fingerprint, FingerprintSet } from './fingerprints.ts';
-import { decodeKeyValue, type StoredKeyValue } from './key-value.ts';
+import { decodeKeyValue, type StoredKeyValue } from '../../etcd/key-value.ts';
 import type { SnapshotFile } from './snapshot-file.ts';
 
 /** A stored write: the state of its key from `revision` on. */

@@ -5,8 +5,8 @@ import { EtcdError, isCompacted, isFutureRevision } from '../../etcd/error.ts';
 import { KV, type RangeRequestSchema } from '../../etcd/proto/etcd_pb.js';
 import { rpc } from '../../etcd/rpc.ts';
 import { DrillError } from '../../lib/errors.ts';
-import { recordOf, storedOf } from '../compare/key-record.ts';
-import type { StoredKeyValue } from '../snapshot/key-value.ts';
+import { isSameRecord, storedOf } from '../compare/key-record.ts';
+import type { StoredKeyValue } from '../../etcd/key-value.ts';
 import { liveKeys, revisions } from '../snapshot/revisions.ts';
 import { openSnapshotFile, type SnapshotFile } from '../snapshot/snapshot-file.ts';
 import type { Taken } from './manifest.ts';
@@ -58,22 +58,22 @@ export async function hadOtherWrites(
   { path, revision }: { readonly path: string; readonly revision: number },
   client: EtcdClient,
 ): Promise<boolean> {
-  const liveRecordOf = async ({ key }: StoredKeyValue, at = revision) => {
+  const liveKeyOf = async ({ key }: StoredKeyValue, at = revision) => {
     const request = { key, revision: BigInt(at) };
     const { kvs } = await rpc(client, KV.method.range, request, deadlineMs);
-    return kvs.map(storedOf).map(recordOf)[0];
+    return kvs.map(storedOf)[0];
   };
   using file = openSnapshotFile(path);
   const last = revisions(file).filter(({ isNewest }) => isNewest);
   for (const { kv, isTombstone, revision: writtenAt } of last.take(compared.saved)) {
     // A key cannot be deleted in a cluster that did not have it, unless the same transaction wrote it.
-    const isLacking = () => liveRecordOf(kv, writtenAt - 1).then((live) => !live, ifCompacted);
+    const isLacking = () => liveKeyOf(kv, writtenAt - 1).then((live) => !live, ifCompacted);
     if (isTombstone && (await isLacking()) && !wasPutAt(file, kv.key, writtenAt)) return true;
-    const live = await liveRecordOf(kv);
-    if (live !== undefined && (isTombstone || live !== recordOf(kv))) return true;
+    const live = await liveKeyOf(kv);
+    if (live !== undefined && (isTombstone || !isSameRecord(live, kv))) return true;
   }
   const [newest] = liveKeys(file);
-  return newest !== undefined && (await liveRecordOf(newest)) !== recordOf(newest);
+  return newest !== undefined && !isSameRecord(await liveKeyOf(newest), newest);
 }
 
 const wasPutAt = (file: SnapshotFile, key: Buffer, at: number): boolean =>
@@ -111,7 +111,7 @@ async function differsFrom(
     const answer = await range({ key: saved.key, revision: BigInt(then ? revision : 0) });
     const [found] = answer.kvs.map(storedOf);
     const differs = found
-      ? found.modRevision <= revision && recordOf(found) !== recordOf(saved)
+      ? found.modRevision <= revision && !isSameRecord(found, saved)
       : then !== undefined;
     if (differs) return true;
   }

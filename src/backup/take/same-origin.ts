@@ -1,8 +1,8 @@
 import { DrillError } from '../../lib/errors.ts';
-import { recordOf } from '../compare/key-record.ts';
+import { isSameRecord } from '../compare/key-record.ts';
 import { readClusterState } from '../snapshot/cluster-state.ts';
 import { fingerprint, FingerprintSet } from '../snapshot/fingerprints.ts';
-import type { StoredKeyValue } from '../snapshot/key-value.ts';
+import type { StoredKeyValue } from '../../etcd/key-value.ts';
 import { liveKeys, revisions } from '../snapshot/revisions.ts';
 import { openSnapshotFile, type SnapshotFile } from '../snapshot/snapshot-file.ts';
 import type { Manifest, Taken } from './manifest.ts';
@@ -39,10 +39,8 @@ function nodeIn(file: SnapshotFile, { member }: Manifest): string {
   return [member.name, ...(found?.clientUrls ?? [])].join();
 }
 
-function hasWrite(file: SnapshotFile, write: StoredKeyValue): boolean {
-  const found = writeIn(file, write);
-  return found !== undefined && recordOf(found) === recordOf(write);
-}
+const hasWrite = (file: SnapshotFile, write: StoredKeyValue): boolean =>
+  isSameRecord(writeIn(file, write), write);
 
 /** What a file has for the same key and revision. */
 export function writeIn(file: SnapshotFile, write: StoredKeyValue): StoredKeyValue | undefined {
@@ -65,5 +63,5 @@ function sharesKeys(before: SnapshotFile, now: SnapshotFile, revision: number): 
   return !hasLasting;
 }
 
-const creationOf = ({ key, createRevision }: StoredKeyValue): string =>
-  fingerprint(Buffer.concat([Buffer.from(`${createRevision} `), key]));
+const creationOf = ({ key, createRevision }: StoredKeyValue) =>
+  fingerprint(key, undefined, [createRevision]);

@@ -6,6 +6,7 @@ import { openAdmin } from '../../etcd/admin.ts';
 import type { MemberStatus } from '../../etcd/admin-answers.ts';
 import type { EtcdClient } from '../../etcd/client.ts';
 import type { FoundCluster } from '../../etcd/find-members.ts';
+import type { Hashing } from '../snapshot/hashing.ts';
 import { openSnapshot, type SnapshotSummary } from '../snapshot/open-snapshot.ts';
 import { drillVersion } from '../../lib/version.ts';
 import { eventually } from '../../lib/wait.ts';
@@ -13,7 +14,7 @@ import { type Acknowledged, isCurrent } from './acknowledged.ts';
 import { compareData, type DataComparison } from './compare-data.ts';
 import { manifestPath, type Manifest } from './manifest.ts';
 import { partPath } from './part-files.ts';
-import { nameFinally, writeStream, writeText } from './write-stream.ts';
+import { nameFinally, writeAndRead, writeText } from './write-stream.ts';
 
 /** A verified backup that contains every write acknowledged before it was taken. */
 export interface Backup {
@@ -66,8 +67,9 @@ export async function takeBackup(request: BackupRequest): Promise<Backup> {
   const part = partPath(folder, nameOf(takenAt, status.revision));
   const made = [part];
   try {
-    await writeStream(source, part, signal);
-    const summary = await readBack(source, part);
+    const summary = await writeAndRead(source, part, signal, (hashing) =>
+      readBack(source, part, hashing),
+    );
     if (summary.revision < known.revision) throw lags(source, summary.revision, known);
     // A survivor may have the last copy, and the keys are not affected.
     if (request.known) await refuseAhead(source, status, summary);
@@ -142,9 +144,13 @@ async function stateOf(source: EtcdClient): Promise<Acknowledged> {
 }
 
 /** Reads the written file again, to find damage. */
-async function readBack(source: EtcdClient, part: string): Promise<SnapshotSummary> {
+async function readBack(
+  source: EtcdClient,
+  part: string,
+  hashing: Hashing,
+): Promise<SnapshotSummary> {
   try {
-    return await openSnapshot(part);
+    return await openSnapshot(part, { hashing });
   } catch (error) {
     const local = systemErrorOf(error);
     if (local !== undefined)

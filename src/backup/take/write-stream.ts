@@ -1,7 +1,10 @@
-import { open, rename, writeFile } from 'node:fs/promises';
+import { type FileHandle, open, rename, writeFile } from 'node:fs/promises';
+import { allSettled } from '../../lib/all-settled.ts';
 import { codeOf, DrillError, messageOf } from '../../lib/errors.ts';
 import type { EtcdClient } from '../../etcd/client.ts';
 import { snapshot } from '../../etcd/snapshot.ts';
+import { type Hashing, startHashing } from '../snapshot/hashing.ts';
+import { hashBytes } from '../snapshot/snapshot-file.ts';
 
 const idleMs = 30_000;
 
@@ -11,15 +14,43 @@ export async function writeStream(
   path: string,
   signal?: AbortSignal,
 ): Promise<void> {
-  await using file = await onDisk(path, () => open(path, 'wx', 0o600));
+  await using file = await create(path);
+  await receive(client, { file, path }, signal);
+  await onDisk(path, () => file.sync());
+}
+
+/** The same, but hashes the file as it grows, and lets `readBack` read it while it is synced. */
+export async function writeAndRead<T>(
+  client: EtcdClient,
+  path: string,
+  signal: AbortSignal | undefined,
+  readBack: (hashing: Hashing) => Promise<T>,
+): Promise<T> {
+  await using file = await create(path);
+  await using hashing = startHashing(file.fd);
+  await receive(client, { file, path }, signal, (bytes) => hashing.hashUpTo(bytes - hashBytes));
+  const [, read] = await allSettled([onDisk(path, () => file.sync()), readBack(hashing)]);
+  return read;
+}
+
+const create = (path: string): Promise<FileHandle> => onDisk(path, () => open(path, 'wx+', 0o600));
+
+async function receive(
+  client: EtcdClient,
+  { file, path }: { readonly file: FileHandle; readonly path: string },
+  signal: AbortSignal | undefined,
+  onWritten?: (bytes: number) => void,
+): Promise<void> {
   const stop = (): void => client.connection.close();
   signal?.addEventListener('abort', stop, { once: true });
+  let written = 0;
   try {
     for await (const chunk of snapshot(client, { idleMs })) {
       signal?.throwIfAborted();
       await onDisk(path, () => file.writeFile(chunk));
+      written += chunk.length;
+      onWritten?.(written);
     }
-    await onDisk(path, () => file.sync());
   } catch (error) {
     signal?.throwIfAborted();
     throw error;

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { isBeingDeleted } from '../../../src/backup/recover/being-deleted.ts';
-import { changeLog } from '../../../src/backup/recover/change-log.ts';
 import type { KeyValue } from '../../../src/record/history/operation.ts';
+import { textChangeLog } from '../../fixtures/text-change-log.ts';
 
 const markedJson = '{"apiVersion":"v1","metadata":{"deletionTimestamp":"2026-12-21T00:00:00Z"}}';
 
@@ -9,7 +9,7 @@ const deletion = (key: string, modRevision: number) =>
   ({ type: 'delete', key, modRevision }) as const;
 
 test('keeps the newest changes, and finds where the last deletions began', () => {
-  const log = changeLog();
+  const log = textChangeLog();
   for (const revision of [10, 2000, 2500, 3400]) log.add(deletion(`/a/${revision}`, revision));
   log.add(deletion('/a/z', 3400));
   expect(log.beginOfLast()).toBe(2000);
@@ -27,10 +27,10 @@ test('keeps the newest changes, and finds where the last deletions began', () =>
 });
 
 test('a deletion begins where Kubernetes marks the object, in JSON or protobuf', () => {
-  const created = 'k8s\0B\x08\x08\ufffd\ufffd\ufffd\ufffd\x06\x10\0';
+  const created = 'k8s\0B\x08\x08\x80\xf1\xa2\xca\x06\x10\0';
   const marked = [markedJson, `${created}J\x08\x08`];
   const begins = [...marked, created, '{"metadata":{"deletionTimestamp":null}}'].map((value) => {
-    const log = changeLog();
+    const log = textChangeLog();
     const key = '/registry/namespaces/a';
     log.add({ type: 'put', kv: { key, value, createRevision: 1, modRevision: 33, version: 2 } });
     log.add(deletion(key, 49));
@@ -45,10 +45,10 @@ test.for([
   '{"user":"ann","deletionTimestamp":"2027-01-01"}',
   `{"metadata":{"name":"a"},"status":{"object":${markedJson}}}`,
   `k8s\0a ConfigMap with ${markedJson}`,
-])('%j is not being deleted', (value) => expect(isBeingDeleted(value)).toBe(false));
+])('%j is not being deleted', (value) => expect(isBeingDeleted(Buffer.from(value))).toBe(false));
 
 test('counts keys with a lease apart, and new keys not at all', () => {
-  const log = changeLog();
+  const log = textChangeLog();
   const kv = { key: '/a', value: '', createRevision: 1, modRevision: 2, version: 1 };
   log.add({ type: 'put', kv });
   log.add({ ...deletion('/a', 3), prev: { ...kv, lease: '7' } });
@@ -58,7 +58,7 @@ test('counts keys with a lease apart, and new keys not at all', () => {
 });
 
 test('an earlier deletion does not hide what was written after it', () => {
-  const log = changeLog();
+  const log = textChangeLog();
   const remove = (key: string, writtenAt: number, at: number): void => {
     const prev = { key, value: '', createRevision: 2, modRevision: writtenAt, version: 1 };
     log.add({ ...deletion(key, at), prev });
@@ -83,7 +83,7 @@ test('an earlier deletion does not hide what was written after it', () => {
 
 /** Takes one step for each revision, from 1 on: `put`, `mark` or `remove`, and a key below /registry/. */
 function inKubernetes(...steps: readonly string[]) {
-  const log = changeLog();
+  const log = textChangeLog();
   const stored = new Map<string, KeyValue>();
   for (const [index, step] of steps.entries()) {
     const [verb, name] = step.split(' ');

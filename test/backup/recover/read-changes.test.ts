@@ -217,3 +217,24 @@ test.for([
   const { exitCode, stderr } = await drillHere(words);
   expect([exitCode, stderr.includes('seems to have a namespace')]).toEqual([code, code === 3]);
 });
+
+test('asks for no fragments, however large an answer is', async () => {
+  const header = { revision: newest };
+  const prevKv = { key: Buffer.from('/a'), value: Buffer.alloc(1 << 20) };
+  const events = Array.from({ length: 70 }, () => ({ ...deletion('/a', newest), prevKv }));
+  const fragments: boolean[] = [];
+  await using etcd = await startFakeEtcd(
+    (method) =>
+      method === 'Status'
+        ? answer(StatusResponseSchema, { header, version: '3.5.7' })
+        : answer(RangeResponseSchema, { header }),
+    (message) => {
+      const { requestUnion } = fromBinary(WatchRequestSchema, message);
+      if (requestUnion.case === 'createRequest') fragments.push(requestUnion.value.fragment);
+      return [toBinary(WatchResponseSchema, create(WatchResponseSchema, { header, events }))];
+    },
+  );
+  await using client = openClient({ member: 'm1', address: etcd.address });
+  const { log } = await readChanges(client, '/');
+  expect([fragments, log.newest('deleted')[0]?.keys]).toEqual([[false], 70]);
+});

@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
-import { changeLog } from '../../../src/backup/recover/change-log.ts';
+import { textChangeLog } from '../../fixtures/text-change-log.ts';
 import type { KeptBackup } from '../../../src/backup/take/rotate.ts';
 import { noLosses } from '../../../src/backup/recover/lost-keys.ts';
 import { changeLines, datingBackups } from '../../../src/cli/recover/change-lines.ts';
 import { lossLines, writtenLines } from '../../../src/cli/recover/loss-lines.ts';
 
 const lines = (from: number, to: number, isCompacted: boolean, deletedAt?: number): string[] => {
-  const log = changeLog();
+  const log = textChangeLog();
   if (deletedAt !== undefined) log.add({ type: 'delete', key: '/a/1', modRevision: deletedAt });
   const commandAt = (revision: number) => `recover --revision ${revision}`;
   return changeLines(
@@ -18,7 +18,7 @@ const lines = (from: number, to: number, isCompacted: boolean, deletedAt?: numbe
 
 /** The line of a deletion at revision 7. `other`: the backup with another history. */
 async function dated(all: readonly KeptBackup[], other?: KeptBackup) {
-  const log = changeLog();
+  const log = textChangeLog();
   log.add({ type: 'delete', key: '/a/1', modRevision: 7 });
   const changes = { clusterId: 'aa', from: 1, to: 9, isCompacted: false, log };
   const backups = await datingBackups(changes, all, async (each) => each === other);
@@ -43,7 +43,7 @@ test('does not say that nothing was deleted where the revisions were compacted',
 });
 
 test('does not say that nothing was deleted if keys with a lease were', () => {
-  const log = changeLog();
+  const log = textChangeLog();
   const kv = { key: '/a/1', value: '', createRevision: 2, modRevision: 2, version: 1, lease: '7' };
   log.add({ type: 'delete', key: '/a/1', modRevision: 3, prev: kv });
   const changes = { clusterId: 'aa', from: 1, to: 9, isCompacted: false, log };
@@ -60,7 +60,7 @@ test('names the revision before a deletion', () => {
 });
 
 test('lists a mass deletion behind many small ones, and says that the command leaves it out', () => {
-  const log = changeLog();
+  const log = textChangeLog();
   for (const key of ['/a/1', '/a/2']) log.add({ type: 'delete', key, modRevision: 7 });
   for (let modRevision = 2000; modRevision < 2025; modRevision += 1)
     log.add({ type: 'delete', key: '/job', modRevision });
@@ -94,7 +94,7 @@ test('tells no time by a manifest without its file, or by a survivor, which may 
 });
 
 test('says that the revision before the last overwrite does not undo earlier ones', () => {
-  const log = changeLog();
+  const log = textChangeLog();
   const linesAfter = (modRevision: number) => {
     const kv = { key: `/a/${modRevision}`, value: '', version: 2, createRevision: 2, modRevision };
     log.add({ type: 'put', kv });
@@ -146,7 +146,7 @@ test('says so if there were no keys to compare with', () => {
 
 test('says that the command leaves out older deletions', () => {
   const lastLine = (...revisions: number[]) => {
-    const log = changeLog();
+    const log = textChangeLog();
     for (const modRevision of revisions) log.add({ type: 'delete', key: '/a/1', modRevision });
     const changes = { clusterId: 'aa', from: 1, to: 2000, isCompacted: false, log };
     return changeLines(changes, { prefix: '/a/' }, { backups: [], commandAt: String }).at(-1);
@@ -156,7 +156,7 @@ test('says that the command leaves out older deletions', () => {
 });
 
 test('names the revision before all deletions if keys were written between them', () => {
-  const log = changeLog();
+  const log = textChangeLog();
   const remove = (key: string, writtenAt: number, modRevision: number) => {
     const prev = { key, value: '', version: 1, createRevision: writtenAt, modRevision: writtenAt };
     log.add({ type: 'delete', key, modRevision, prev });

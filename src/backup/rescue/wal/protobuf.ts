@@ -1,5 +1,5 @@
 import { BinaryWriter, WireType } from '@bufbuild/protobuf/wire';
-import { bigVarint, varint } from '../../snapshot/key-value.ts';
+import { bigVarint, varint } from '../../../etcd/key-value.ts';
 
 /** A bigint only above 2^53. */
 type Value = number | bigint | Uint8Array;

@@ -40,6 +40,13 @@ export function decodeKeyValue(bytes: Buffer): StoredKeyValue | undefined {
   return { key, value, createRevision, modRevision, version, lease };
 }
 
+/** The same for a part of an answer. */
+export function sentKeyValue(bytes: Buffer): StoredKeyValue {
+  const kv = decodeKeyValue(bytes);
+  if (kv === undefined) throw new Error('etcd sent a key that cannot be decoded');
+  return kv;
+}
+
 const none = Buffer.alloc(0);
 const varintType = 0;
 const lengthDelimited = 2;

@@ -1,0 +1,37 @@
+import type { Cost } from '../lib/measure.ts';
+import { seconds } from '../lib/figures.ts';
+
+export const heading = ['', 'drill', 'other', 'result', 'goal', '', 'CPU time'];
+
+export interface Row {
+  readonly cells: readonly string[];
+  readonly isMet: boolean;
+}
+
+/** Elapsed times and their ratio, and the ratio of the CPU times. */
+export function timeRow(title: string, drill: Cost, other: Cost, goal: number): Row {
+  const { cells, isMet } = ratioRow(title, drill.elapsedMs, other.elapsedMs, goal);
+  return { cells: [...cells, `${seconds(drill.cpuMs)} / ${seconds(other.cpuMs)} s`], isMet };
+}
+
+export function ratioRow(title: string, drillMs: number, otherMs: number, goal: number): Row {
+  const ratio = drillMs / otherMs;
+  const times = [drillMs, otherMs].map((each) => `${seconds(each)} s`);
+  return judged([title, ...times, `${ratio.toFixed(2)} ×`, `${goal} ×`], ratio <= goal);
+}
+
+const mostBytes = 500e6;
+
+/** With `otherBytes`, the goal is for the difference. */
+export function memoryRow(title: string, drillBytes: number, otherBytes?: number): Row {
+  const bytes = drillBytes - (otherBytes ?? 0);
+  const figures = [drillBytes, otherBytes, bytes, mostBytes].map((each) =>
+    each === undefined ? '' : `${Math.round(each / 1e6)} MB`,
+  );
+  return judged([title, ...figures], bytes <= mostBytes);
+}
+
+const judged = (cells: readonly string[], isMet: boolean): Row => ({
+  cells: [...cells, isMet ? 'met' : 'missed'],
+  isMet,
+});
