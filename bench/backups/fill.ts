@@ -3,7 +3,9 @@ import type { EtcdClient } from '../../src/etcd/client.ts';
 import { KV } from '../../src/etcd/proto/etcd_pb.js';
 import { rpc } from '../../src/etcd/rpc.ts';
 
-const text = (bytes: number) => (): Buffer => Buffer.from(randomBytes(bytes / 2).toString('hex'));
+/** Begins like an object of Kubernetes. */
+const text = (bytes: number) => (): Buffer =>
+  Buffer.from(`k8s\0${randomBytes(bytes / 2 - 2).toString('hex')}`);
 
 /** A million large values would fit into no etcd, so there is one for every hundred keys of the others. */
 export const kinds = {

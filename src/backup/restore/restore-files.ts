@@ -36,7 +36,9 @@ export async function restoreFiles(plan: RestorePlan, signal?: AbortSignal): Pro
   const members = localMembers(plan);
   await fillFolders(members, async (staging) => {
     for (const member of members) await runTool(plan, member, staging, signal);
-    if (plan.sha256) await requireUnchanged({ path: plan.snapshot, sha256: plan.sha256 });
+    const { snapshot: path, sha256, isRaw } = plan;
+    // The tool has compared its copy with the checksum.
+    if (sha256) await requireUnchanged({ path, sha256 }, { isVerified: !isRaw });
   });
 }
 

@@ -82,7 +82,7 @@ export function kubernetesReader(prefixes: readonly Buffer[] = []): {
       if (encryptedWith.size < mostKeys && isEncrypted) encryptedWith.add(encryptionOf(value));
       if (isShared && !usualRoots.includes(root)) return;
       if (path === 'clusterroles/system:talos-nodes') otherOwner = 'Talos';
-      const owner = ownObjects.get(path);
+      const owner = path.includes('/kube-system/') ? ownObjects.get(path) : undefined;
       const isExternal = owner === 'kubeadm' && externalEtcd.test(value.toString('latin1'));
       if (owner) owners.add(isExternal ? 'service' : owner);
       isConfigEncrypted ||= owner === 'kubeadm' && isEncrypted;
@@ -170,17 +170,23 @@ const ownObjects = new Map<string, Distribution>([
 const externalEtcd = /\betcd:(\s|\\n)+external:/;
 
 /** Some built-in resources have other names in etcd. */
-const renamed: Readonly<Record<string, string>> = {
-  minions: 'nodes',
-  'services/specs': 'services',
-  'services/endpoints': 'endpoints',
-};
+const renamed = [
+  ['minions/', 'nodes'],
+  ['services/specs/', 'services'],
+  ['services/endpoints/', 'endpoints'],
+] as const;
 
 /** Resources of a group are below it: `cert-manager.io/certificates/…`. */
 function resourceOf(path: string): string {
-  const [first = '', second = ''] = path.split('/', 2);
-  if (first.includes('.')) return `${second}.${first}`;
-  return renamed[first] ?? renamed[`${first}/${second}`] ?? first;
+  const first = partAt(path, 0);
+  if (first.includes('.')) return `${partAt(path, first.length + 1)}.${first}`;
+  return renamed.find(([stored]) => path.startsWith(stored))?.[1] ?? first;
+}
+
+/** Up to the next slash. Several times as fast as `split`. */
+function partAt(path: string, from: number): string {
+  const slash = path.indexOf('/', from);
+  return path.slice(from, slash < 0 ? path.length : slash);
 }
 
 /** `k8s:enc:aescbc:v1:key1:…` is encrypted with `key1` of `aescbc`. */

@@ -64,13 +64,17 @@ export async function openSnapshot(
   };
 }
 
-/** Throws a `DrillError` if the path leads to another file by now, as when a job replaces `latest.db`. */
-export async function requireUnchanged({
-  path,
-  sha256,
-}: Pick<SnapshotSummary, 'path' | 'sha256'>): Promise<void> {
+/**
+ * Throws a `DrillError` if the path leads to another file by now, as when a job replaces `latest.db`. If another program
+ * has just verified the checksum at its end, only that is read.
+ */
+export async function requireUnchanged(
+  { path, sha256 }: Pick<SnapshotSummary, 'path' | 'sha256'>,
+  { isVerified = false } = {},
+): Promise<void> {
   using file = openSnapshotFile(path);
-  if ((await verifyHash(file)) !== sha256)
+  const found = isVerified && !file.isRaw ? storedHash(file) : await verifyHash(file);
+  if (found !== sha256)
     throw new DrillError(
       `The snapshot ${path} was replaced while drill used it. Copy it to a name that no job writes to, and run the command again.`,
     );
@@ -154,13 +158,18 @@ async function verifyHash(file: SnapshotFile, begun?: Hashing): Promise<string> 
   const found = await hashing.digest(databaseBytes);
   if (found === undefined) throw changed(database.path);
   if (isRaw) return found;
-  const stored = Buffer.alloc(hashBytes);
-  if (readSync(handle, stored, 0, hashBytes, databaseBytes) < hashBytes)
-    throw changed(database.path);
-  if (stored.toString('hex') === found) return found;
+  const stored = storedHash(file);
+  if (stored === found) return found;
   throw new DrillError(
-    `The snapshot ${database.path} is damaged: its SHA-256 is ${found}, expected ${stored.toString('hex')}. Copy it again, or use another backup.`,
+    `The snapshot ${database.path} is damaged: its SHA-256 is ${found}, expected ${stored}. Copy it again, or use another backup.`,
   );
+}
+
+function storedHash({ database, sizeBytes, handle }: SnapshotFile): string {
+  const stored = Buffer.alloc(hashBytes);
+  if (readSync(handle, stored, 0, hashBytes, sizeBytes - hashBytes) < hashBytes)
+    throw changed(database.path);
+  return stored.toString('hex');
 }
 
 const changed = (path: string): DrillError =>

@@ -28,7 +28,7 @@ const mostCounted = 4096;
 export function prefixCounter(
   depth: number,
   only?: readonly string[],
-): { add(key: Uint8Array, sizeBytes: number): void; counts(): PrefixCounts } {
+): { add(key: Buffer, sizeBytes: number): void; counts(): PrefixCounts } {
   const all = { keys: 0, bytes: 0 };
   const totals = new Map((only ?? []).map((prefix) => [prefix, { prefix, keys: 0, bytes: 0 }]));
   const countedAt = Array.from({ length: depth }, (): number =>
@@ -42,10 +42,20 @@ export function prefixCounter(
     }
     return totals.get(prefix);
   };
+  /** By the longest prefix of a key, so that few keys have to be taken apart. */
+  const known = new Map<string, readonly Count[]>();
+  const countsOf = (key: Buffer): readonly Count[] => {
+    const longest = key.toString('latin1', 0, prefixLength(key, depth));
+    const found = known.get(longest);
+    if (found) return found;
+    const totalsOfKey = prefixesOf(decoder.decode(key), depth).map(totalOf);
+    const counts = [all, ...totalsOfKey.filter((count) => count !== undefined)];
+    if (known.size < depth * mostCounted) known.set(longest, counts);
+    return counts;
+  };
   return {
     add(key, sizeBytes) {
-      for (const count of [all, ...prefixesOf(decoder.decode(key), depth).map(totalOf)]) {
-        if (count === undefined) continue;
+      for (const count of countsOf(key)) {
         count.keys += 1;
         count.bytes += sizeBytes;
       }
@@ -56,6 +66,19 @@ export function prefixCounter(
     },
   };
 }
+
+/** Of the longest prefix with up to `depth` slashes. */
+function prefixLength(key: Buffer, depth: number): number {
+  let length = 0;
+  for (let at = 0, slashes = 0; at < key.length && slashes < depth; at += 1) {
+    if (key[at] !== slashByte) continue;
+    slashes += 1;
+    length = at + 1;
+  }
+  return length;
+}
+
+const slashByte = '/'.charCodeAt(0);
 
 /** The prefix under which a key is counted; undefined if it is among the others. */
 export const prefixOf = (key: Uint8Array, { rows }: PrefixCounts): string | undefined =>

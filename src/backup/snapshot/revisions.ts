@@ -32,7 +32,7 @@ export function* revisions(file: SnapshotFile, last?: number): Generator<StoredR
     const isTombstone = key.length === markedBytes && key[markedBytes - 1] === tombstoneMark;
     if ((!isTombstone && key.length !== revisionBytes) || !hasRevisionFormat(key))
       throw damaged(path, `0x${key.toString('hex')} in its bucket \`key\` is not a revision`);
-    const revision = Number(key.readBigUInt64BE(0));
+    const revision = key.readUInt32BE(0) * 2 ** 32 + key.readUInt32BE(4);
     const place = key.readUInt32BE(revisionBytes - 4);
     const kv = decodeKeyValue(value);
     if (kv === undefined) throw damaged(path, `the record of revision ${revision} is unreadable`);

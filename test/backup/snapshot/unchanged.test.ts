@@ -6,6 +6,8 @@ test('notices that a job has replaced a verified snapshot by another good one', 
   using folder = temporaryFolder();
   const summary = await openSnapshot(written(folder.path, goldenSnapshot('3.7.3'), 'latest.db'));
   await requireUnchanged(summary);
+  await requireUnchanged(summary, { isVerified: true });
   written(folder.path, goldenSnapshot('3.4.23'), 'latest.db');
   await expect(requireUnchanged(summary)).rejects.toThrow('was replaced while drill used it');
+  await expect(requireUnchanged(summary, { isVerified: true })).rejects.toThrow('was replaced');
 });

@@ -61,10 +61,18 @@ interface Level {
  */
 const isWithin = (node: BoltNode, from: Buffer, below: Buffer | undefined): boolean =>
   node.count === 0 ||
-  (node.key(0).equals(from) && (!below || node.key(node.count - 1).compare(below) < 0));
+  (compare(node.key(0), from) === 0 && (!below || compare(node.key(node.count - 1), below) < 0));
 
 const follows = (key: Buffer, before: Buffer, order: WalkOrder): boolean =>
-  (order === 'ascending' ? key.compare(before) : before.compare(key)) > 0;
+  (order === 'ascending' ? compare(key, before) : compare(before, key)) > 0;
+
+/** Keys are short, so a call of `Buffer.compare` would take longer than the comparison. */
+function compare(one: Buffer, other: Buffer): number {
+  const shared = Math.min(one.length, other.length);
+  for (let at = 0; at < shared; at += 1)
+    if (one[at] !== other[at]) return (one[at] ?? 0) - (other[at] ?? 0);
+  return one.length - other.length;
+}
 
 /** Marks the pages of each node as seen. */
 function visitor({ path, meta, owners }: Database, root: BoltNode): (node: BoltNode) => void {
