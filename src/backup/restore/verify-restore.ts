@@ -67,11 +67,12 @@ export async function verifyRestore(
   return compareRestored(await verifyBackup(path, options), endpoints, bump);
 }
 
-/** The same for a backup that was verified before. */
+/** The same for a backup that was verified before. `restoredIds` are those that the restore gave its members, if they are known. */
 export async function compareRestored(
   backup: VerifiedBackup,
   endpoints: readonly [EtcdClient, ...EtcdClient[]],
   bump: number,
+  restoredIds: readonly string[] = [],
 ): Promise<VerifiedRestore> {
   const { voters: clients, ...cluster } = await requireOneNewCluster(endpoints, backup);
   const { summary } = backup;
@@ -103,7 +104,7 @@ export async function compareRestored(
     );
   // These requests add entries, so a restore that fails above must not get them: it would pass after some tries.
   await requireSameState(clients);
-  for (const each of clients) await refuseStaleMembers(each, running);
+  for (const each of clients) await refuseStaleMembers(each, running, restoredIds);
   const alarms = await answerOf(client, admin.alarms(answeredWithinMs));
   const version = backup.manifest?.etcdVersion ?? summary.clusterVersion;
   const formerMembers = withoutLearners(membersOf(backup), version).length;
@@ -125,8 +126,11 @@ export async function compareRestored(
   };
 }
 
-async function refuseStaleMembers(client: EtcdClient, version: string): Promise<void> {
+async function refuseStaleMembers(client: EtcdClient, version: string, restoredIds: readonly string[]): Promise<void> {
   const { member } = client.target;
+  // Only the restored log has such an id, so the member has started with it. That saves a snapshot of each.
+  const { memberId } = await answerOf(client, openAdmin(client).status(answeredWithinMs));
+  if (restoredIds.includes(memberId)) return;
   const stale = await staleMembers(client, version).catch((error: unknown) => {
     if (error instanceof EtcdError) throw notComparable(client, error);
     throw new DrillError(

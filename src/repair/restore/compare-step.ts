@@ -1,3 +1,4 @@
+import { restoredIds } from '../../backup/restore/running-members.ts';
 import { compareRestored } from '../../backup/restore/verify-restore.ts';
 import type { VerifiedBackup } from '../../backup/take/verify-backup.ts';
 import { openClient } from '../../etcd/client.ts';
@@ -7,7 +8,7 @@ import { DrillError, exitCode } from '../../lib/errors.ts';
 import { amount, count } from '../../lib/format.ts';
 import type { Step, StepResult } from '../step.ts';
 import { type Access, startsWithinMs, targetOf } from './shared-steps.ts';
-import type { Plan } from './state.ts';
+import { type Plan, tokenOf } from './state.ts';
 import { hasMark, type Site } from './survey.ts';
 
 interface Compared {
@@ -62,6 +63,7 @@ async function compare(members: readonly Site[], restore: Compared): Promise<Ste
       backup,
       [first, ...others],
       plan.bump,
+      restoredIds(plan.members, tokenOf(plan)).map(({ id }) => id),
     );
     const where = notAsked.length === 0 ? 'every member' : amount(members.length, 'member');
     const summary = `${count(keys)} of ${amount(backup.summary.keys, 'key')} match on ${where}`;

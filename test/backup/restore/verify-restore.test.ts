@@ -20,7 +20,7 @@ import {
 } from '../../../src/etcd/proto/etcd_pb.js';
 import { verifiedLines } from '../../../src/cli/restore/verify.ts';
 import { sameHash } from '../../../src/backup/restore/same-hash.ts';
-import { verifyRestore } from '../../../src/backup/restore/verify-restore.ts';
+import { compareRestored, verifyRestore } from '../../../src/backup/restore/verify-restore.ts';
 import { openSnapshot } from '../../../src/backup/snapshot/open-snapshot.ts';
 import { liveKeys } from '../../../src/backup/snapshot/revisions.ts';
 import { openSnapshotFile } from '../../../src/backup/snapshot/snapshot-file.ts';
@@ -396,6 +396,13 @@ test('rejects a database with members that the cluster does not list, since 3.6'
   });
   expect(await verify('3.6.16', [1n, BigInt(`0x${stored?.id}`)])).toMatchObject({ keys: 191 });
   expect(await verify('3.5.35', [1n])).toMatchObject({ keys: 191 });
+});
+
+test('takes no snapshot of a member that has its id from the restored log', async () => {
+  const backup = { summary: await openSnapshot(snapshot) };
+  const stale = await member('m1', { version: '3.7.3', ids: [1n], latest: 10n });
+  await expect(compareRestored(backup, [stale], 0, ['2'])).rejects.toThrow('does not list');
+  expect(await compareRestored(backup, [stale], 0, ['1'])).toMatchObject({ keys: 191 });
 });
 
 test('is inconclusive if it cannot store a snapshot', async () => {
