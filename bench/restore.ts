@@ -1,6 +1,6 @@
 /**
  * `npm run bench:restore [megabytes]`: restores a backup of 1 GB over a running cluster on three hosts with systemd, once by
- * the usual procedure and once with `drill restore`. Fails unless drill keeps the cluster down at most half as long.
+ * the usual procedure and once with `drill restore`, and then replaces a member. Fails unless drill keeps the cluster down at most half as long.
  */
 import { globSync } from 'node:fs';
 import { join } from 'node:path';
@@ -12,7 +12,7 @@ import { startStagingHosts } from '../test/fixtures/docker/staging-hosts.ts';
 import { drill } from '../test/fixtures/drill.ts';
 import { temporaryFolder } from '../test/fixtures/snapshots.ts';
 import { startSingleEtcd } from '../test/fixtures/docker/single-etcd.ts';
-import { seconds } from './lib/figures.ts';
+import { seconds, timed } from './lib/figures.ts';
 import { table } from './lib/table.ts';
 
 const megabytes = Number(process.argv[2] ?? 1000);
@@ -35,8 +35,14 @@ for (const host of hosts.names) await docker(['cp', backup, `${host}:/srv/backup
 await onEach(() => 'sync');
 const usualMs = await longestOutage(usualProcedure);
 await onEach(() => `rm -r /srv/backup.db ${dataFolder}.old`);
-const drillMs = await longestOutage(() =>
-  must('restore', backup, '--on', 'cluster.yaml', '--new-addresses', '--yes'),
+let restoreMs = 0;
+const drillMs = await longestOutage(async () => {
+  restoreMs = await timed(() =>
+    must('restore', backup, '--on', 'cluster.yaml', '--new-addresses', '--yes'),
+  );
+});
+const replaceMs = await timed(() =>
+  must('replace', hosts.names[2] ?? '', '--on', 'cluster.yaml', '--yes'),
 );
 
 console.log(
@@ -47,12 +53,13 @@ console.log(
     ['ratio (limit 0.50)', (drillMs / usualMs).toFixed(2)],
   ]),
 );
+console.log(`The whole restore took ${seconds(restoreMs)} s, and replace ${seconds(replaceMs)} s.`);
 process.exitCode = drillMs <= usualMs / 2 ? 0 : 1;
 
 async function must(...words: string[]): Promise<void> {
   const { exitCode, stdout, stderr } = await drill(words, { env: hosts.env, cwd: folder.path });
   if (exitCode !== 0) throw new Error(`drill ${words.join(' ')} failed:\n${stdout}\n${stderr}`);
-  if (words[0] === 'restore') console.log(stdout);
+  if (words.includes('--yes')) console.log(stdout);
 }
 
 async function makeBackup(): Promise<string> {

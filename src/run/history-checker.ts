@@ -67,7 +67,8 @@ export function historyChecker(): HistoryChecker {
 }
 
 function startThread() {
-  const worker = new Worker(threadFile);
+  // By default, short-lived objects alone take 200 MB.
+  const worker = new Worker(threadFile, { resourceLimits: { maxYoungGenerationSizeMb: 16 } });
   const crashed = once(worker, 'exit').then(([code]) => {
     throw new Error(`its thread exited with code ${String(code)}`);
   });

@@ -126,7 +126,11 @@ export async function compareRestored(
   };
 }
 
-async function refuseStaleMembers(client: EtcdClient, version: string, restoredIds: readonly string[]): Promise<void> {
+async function refuseStaleMembers(
+  client: EtcdClient,
+  version: string,
+  restoredIds: readonly string[],
+): Promise<void> {
   const { member } = client.target;
   // Only the restored log has such an id, so the member has started with it. That saves a snapshot of each.
   const { memberId } = await answerOf(client, openAdmin(client).status(answeredWithinMs));
