@@ -1,17 +1,18 @@
 import type { Cost } from '../lib/measure.ts';
 import { seconds } from '../lib/figures.ts';
 
-export const heading = ['', 'drill', 'other', 'result', 'goal', '', 'CPU time'];
+export const heading = ['', 'drill', 'other', 'result', 'goal', '', 'CPU time', 'memory'];
 
 export interface Row {
   readonly cells: readonly string[];
   readonly isMet: boolean;
 }
 
-/** Elapsed times and their ratio, and the ratio of the CPU times. */
+/** Elapsed times and their ratio, both CPU times, and the memory of drill. */
 export function timeRow(title: string, drill: Cost, other: Cost, goal: number): Row {
   const { cells, isMet } = ratioRow(title, drill.elapsedMs, other.elapsedMs, goal);
-  return { cells: [...cells, `${seconds(drill.cpuMs)} / ${seconds(other.cpuMs)} s`], isMet };
+  const cpu = `${seconds(drill.cpuMs)} / ${seconds(other.cpuMs)} s`;
+  return { cells: [...cells, cpu, megabytes(drill.peakBytes)], isMet };
 }
 
 export function ratioRow(title: string, drillMs: number, otherMs: number, goal: number): Row {
@@ -26,10 +27,12 @@ const mostBytes = 500e6;
 export function memoryRow(title: string, drillBytes: number, otherBytes?: number): Row {
   const bytes = drillBytes - (otherBytes ?? 0);
   const figures = [drillBytes, otherBytes, bytes, mostBytes].map((each) =>
-    each === undefined ? '' : `${Math.round(each / 1e6)} MB`,
+    each === undefined ? '' : megabytes(each),
   );
   return judged([title, ...figures], bytes <= mostBytes);
 }
+
+const megabytes = (bytes: number): string => `${Math.round(bytes / 1e6)} MB`;
 
 const judged = (cells: readonly string[], isMet: boolean): Row => ({
   cells: [...cells, isMet ? 'met' : 'missed'],

@@ -9,6 +9,9 @@ import { judge } from './judge.ts';
 import { type Outcome, end, gravestOf, outcomeOf } from './outcome.ts';
 import { isStillRunning } from './still-running.ts';
 
+/** Up to this many operations, the history checker and the other checks work at the same time. */
+const mostAtOnce = 250_000;
+
 /**
  * Judges a saved run again, with its original checks and all general ones. A check defined in a
  * scenario file is inconclusive: only the scenario can run it.
@@ -25,6 +28,8 @@ export async function judgeSaved(folder: string, onProgress?: OnProgress): Promi
     return { verdicts: [], outcome: byItself };
   const run: RecordedRun = { ...saved, events: beforeVerdicts(saved) };
   const checked = checker.check(run, folder, onProgress);
+  // One after the other, because each needs about half of the memory.
+  if (run.history.operationCount > mostAtOnce) await checked.then(checker[Symbol.asyncDispose]);
   const [started] = eventsOf(run, 'run.started');
   const stored = started?.assertions ?? [];
   // Older journals lack `custom`, but have the general check of the same name as well.

@@ -48,12 +48,15 @@ export async function compareKeyspace(
   const listed = snapshot.prefixes.rows.map(({ prefix }) => prefix);
   const prefixes = prefixCounter(prefixDepth, listed);
   const [inFile, inCluster] = [new FingerprintSum(), new FingerprintSum()];
+  const failed = new AbortController();
+  const reading = eachKey(readPages(client, { revision }), (kv) => {
+    inCluster.add(recordOf(kv));
+    prefixes.add(kv.key, kv.key.length + kv.value.length);
+  });
   await allSettled([
-    eachKey(readPages(client, { revision }), (kv) => {
-      inCluster.add(recordOf(kv));
-      prefixes.add(kv.key, kv.key.length + kv.value.length);
-    }),
-    eachKey(storedPages(snapshot), (kv) => inFile.add(recordOf(kv))),
+    reading,
+    reading.catch(() => failed.abort()),
+    eachKey(storedPages(snapshot, failed.signal), (kv) => inFile.add(recordOf(kv))),
   ]);
   const served = inCluster.count;
   const counts = { served, prefixes: prefixes.counts() };

@@ -7,11 +7,10 @@ import { openSnapshotFile } from './snapshot-file.ts';
 const page = { keys: 500, bytes: 1 << 20 };
 
 /** The live keys of a verified snapshot, some at a time. Reading a file never waits, so it pauses for timers and sockets. */
-export async function* storedPages({
-  path,
-}: {
-  readonly path: string;
-}): AsyncGenerator<readonly StoredKeyValue[], void> {
+export async function* storedPages(
+  { path }: { readonly path: string },
+  signal?: AbortSignal,
+): AsyncGenerator<readonly StoredKeyValue[], void> {
   using file = openSnapshotFile(path);
   let kvs: StoredKeyValue[] = [];
   let bytes = 0;
@@ -23,6 +22,7 @@ export async function* storedPages({
     kvs = [];
     bytes = 0;
     await breathe();
+    signal?.throwIfAborted();
   }
   yield kvs;
 }
