@@ -1,15 +1,12 @@
-import { once } from 'node:events';
 import { mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
-import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { join, resolve } from 'node:path';
-import { json } from 'node:stream/consumers';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { openClient } from '../../src/etcd/client.ts';
 import { startSingleEtcd } from '../fixtures/docker/single-etcd.ts';
 import { withStorageVersion } from '../fixtures/docker/storage-version.ts';
 import { temporaryFolder, written } from '../fixtures/snapshots.ts';
+import { startWebhook } from '../fixtures/webhook.ts';
 
 const manual = readFileSync('docs/nightly.md', 'utf8');
 
@@ -25,15 +22,11 @@ test('by the manual, a backup goes into restic, comes back through a pipe and pa
   const [bin, metrics] = [join(root, 'bin'), join(root, 'var/lib/prometheus/node-exporter')];
   for (const each of [bin, metrics]) mkdirSync(each, { recursive: true });
   symlinkSync(resolve('drill'), join(bin, 'drill'));
-  const told: unknown[] = [];
-  await using webhook = createServer((request, response) => {
-    void json(request).then((message) => response.end(String(told.push(message))));
-  });
-  await once(webhook.listen(0, '127.0.0.1'), 'listening');
+  await using webhook = await startWebhook();
   const env = {
     PATH: `${bin}:${process.env['PATH']}`,
     TMPDIR: join(root, 'tmp'),
-    DRILL_WEBHOOK: `http://127.0.0.1:${(webhook.address() as AddressInfo).port}/secret`,
+    DRILL_WEBHOOK: webhook.url,
     RESTIC_REPOSITORY: join(root, 'repository'),
     RESTIC_PASSWORD_FILE: written(root, 'a password', 'password'),
     RESTIC_CACHE_DIR: join(root, 'cache'),
@@ -64,9 +57,11 @@ test('by the manual, a backup goes into restic, comes back through a pipe and pa
   expect(metricsOf('rehearsal')).toContain('drill_rehearsal_revision{name="etcd-rehearsal"} 4\n');
   expect(metricsOf('rehearsal')).toContain('drill_rehearsal_exit_code{name="etcd-rehearsal"} 0\n');
   expect(readdirSync(env.TMPDIR)).toEqual([]);
-  expect(told).toEqual([]);
+  expect(webhook.told).toEqual([]);
 
   rmSync(env.RESTIC_REPOSITORY, { recursive: true });
   await expect(run(rehearse)).rejects.toMatchObject({ exitCode: 3 });
-  expect(told).toEqual([{ text: expect.stringContaining('The snapshot /dev/stdin is empty') }]);
+  expect(webhook.told).toEqual([
+    { text: expect.stringContaining('The snapshot /dev/stdin is empty') },
+  ]);
 });

@@ -16,6 +16,7 @@ import {
   written,
 } from '../fixtures/snapshots.ts';
 import { until } from '../fixtures/until.ts';
+import { startWebhook } from '../fixtures/webhook.ts';
 
 const env = { DRILL_PASSWORD: 'secret' };
 const small = ['--etcd', '3.7.5', '--members', '1'];
@@ -26,8 +27,9 @@ describe('drill rehearse', { timeout: 180_000 }, () => {
     using folder = temporaryFolder();
     const file = written(folder.path, goldenSnapshot('3.7.3'));
     await writeManifest(file, { keys: 192 });
+    await using webhook = await startWebhook();
     const { exitCode, stdout } = await drill(['rehearse', file, ...words], {
-      env,
+      env: { ...env, DRILL_WEBHOOK: webhook.url },
       cwd: folder.path,
     });
     expect(runIn(folder.path).machine).toMatch(/\d/);
@@ -52,6 +54,8 @@ describe('drill rehearse', { timeout: 180_000 }, () => {
     expect(stdout).toContain('keys is 191, expected 192');
     expect(stdout).toContain('191 of 191 keys match (14.8 KiB), with revisions and leases');
     expect(exitCode).toBe(1);
+    const cause = `exit code 1: ${runIn(folder.path).headline} See `;
+    expect(webhook.told).toEqual([{ text: expect.stringContaining(cause) }]);
   });
 
   test('writes no key or value to the run folder, and keeps a cluster that requires its certificates', async () => {

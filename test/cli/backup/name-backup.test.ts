@@ -18,7 +18,13 @@ async function backup(folder: string, hoursOld: number, suffix = '', more = {}):
   const { sizeBytes, sha256, revision, keys, members, version } = await openSnapshot(path);
   const own = {
     ...manifest,
-    ...{ file, takenAt, sizeBytes, sha256, revision, keys, storageVersion: version },
+    file,
+    takenAt,
+    sizeBytes,
+    sha256,
+    revision,
+    keys,
+    storageVersion: version,
     acknowledgedRevision: revision,
     member: { id: members[0]?.id, name: members[0]?.name },
     members: members.map(({ name, peerUrls }) => ({ name, peerUrls })),

@@ -1,30 +1,15 @@
-import { once } from 'node:events';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
-import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
-import { json } from 'node:stream/consumers';
 import { expect, test } from 'vitest';
 import { unattended } from '../../../src/cli/backup/unattended.ts';
 import { DrillError } from '../../../src/lib/errors.ts';
 import { drillHere } from '../../fixtures/drill.ts';
 import { temporaryFolder, written } from '../../fixtures/snapshots.ts';
+import { startWebhook } from '../../fixtures/webhook.ts';
 
 const succeed = async () => ({ exitCode: 0, snapshot: { sizeBytes: 4096, revision: 7 } });
 const fail = () => Promise.reject(new DrillError('m3 differs.\n  Run diagnose.', 1));
-
-async function receiver(status = 200) {
-  const told: unknown[] = [];
-  const server = createServer((request, response) => {
-    void json(request).then((message) =>
-      response.writeHead(status).end(String(told.push(message))),
-    );
-  });
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  const address = `http://127.0.0.1:${(server.address() as AddressInfo).port}/s3cret`;
-  return Object.assign(server, { told, url: address });
-}
 
 const valuesIn = (path: string): Record<string, number> =>
   Object.fromEntries(
@@ -56,7 +41,7 @@ test('a failure keeps the last success in the metrics, and so does the other job
 });
 
 test('only a failure reaches the webhook, with its cause', async () => {
-  await using webhook = await receiver();
+  await using webhook = await startWebhook();
   const env = { DRILL_WEBHOOK: webhook.url };
   await unattended('backup', {}, succeed, env);
   await expect(unattended('backup', {}, fail, env)).rejects.toMatchObject({ code: 1 });
@@ -71,7 +56,7 @@ test.for(['missing/etcd.prom', 'etcd.txt'])(
   'metrics that cannot go to %s are a failure',
   async (name) => {
     using folder = temporaryFolder();
-    await using webhook = await receiver();
+    await using webhook = await startWebhook();
     const flags = { 'metrics-file': join(folder.path, name) };
     expect(await unattended('backup', flags, succeed, { DRILL_WEBHOOK: webhook.url })).toBe(3);
     expect(webhook.told).toEqual([{ text: expect.stringContaining(name) }]);
@@ -87,7 +72,7 @@ test('a wrong address fails the first job, but only after its work', async () =>
 
 test('both commands read the address from a file, and never show it', async () => {
   using folder = temporaryFolder();
-  await using webhook = await receiver(404);
+  await using webhook = await startWebhook(404);
   const file = written(folder.path, `\uFEFF${webhook.url}\r\n`, 'the hook');
   const backup = ['backup', '--to', folder.path, '--keep', '7'];
   const rehearse = ['rehearse', 'missing.db', '--output', folder.path];
