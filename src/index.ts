@@ -77,6 +77,7 @@ export { reorder } from './faults/network/reorder.ts';
 export { reset } from './faults/network/reset.ts';
 export { type RoundTrips, roundTripsBetween, zones } from './faults/network/zones.ts';
 export { crashLoop } from './faults/process/crash-loop.ts';
+export { evict } from './faults/process/evict.ts';
 export { kill } from './faults/process/kill.ts';
 export { pause } from './faults/process/pause.ts';
 export { slowStart } from './faults/process/slow-start.ts';

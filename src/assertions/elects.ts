@@ -86,9 +86,17 @@ function cutsOf(run: RecordedRun): Hindrance[] {
     downtimesOf(run).some(
       (each) => each.state === 'stopped' && each.startMs === startMs && down.includes(each.member),
     );
+  // A fault that ends a pod does not keep its member down.
+  const isEndOfPod = ({ startMs, down }: Hindrance): boolean =>
+    faultsOf(run).some(
+      ({ isMomentary, targets, injectingMs, injectedMs }) =>
+        isMomentary &&
+        down.some((member) => targets.includes(member)) &&
+        contains({ startMs: injectingMs, endMs: injectedMs }, startMs),
+    );
   return hindrancesOf(run).filter((hindrance) => {
     const { cause, startMs } = hindrance;
-    if (cause === 'fault') return true;
+    if (cause === 'fault' || (cause === 'step' && isEndOfPod(hindrance))) return true;
     const isByDrill = cause === 'step' || cause === 'forced' || cause === 'damage';
     return isByDrill && startMs < loadEndMs(run) && !isGraceful(hindrance);
   });

@@ -106,7 +106,7 @@ export function readEndpoints(
   });
 }
 
-function readTls(given: AccessFlags, env: NodeJS.ProcessEnv): EtcdTarget['tls'] {
+export function readTls(given: AccessFlags, env: NodeJS.ProcessEnv): EtcdTarget['tls'] {
   const [cacert, cert, key] = (['cacert', 'cert', 'key'] as const).map((name) =>
     setting(name, given, env),
   );

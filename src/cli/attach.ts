@@ -22,23 +22,37 @@ import { amount, visible } from '../lib/format.ts';
 import { settled } from '../run/cells.ts';
 import { everyBuiltIn, loadScenarios } from '../run/load-scenarios.ts';
 import { accessFlags, readEndpoints, readTargets } from './access.ts';
+import { findInPods, roleLines } from './attach/find-in-pods.ts';
 import { filesGiven, findOnHosts, type Found } from './attach/find-on-hosts.ts';
 import { outageLines } from './attach/outage-lines.ts';
 import { tableOf } from './attach/table.ts';
 import { command } from './command.ts';
 import { loginOf } from './diagnose/login.ts';
 import { flag } from './flag.ts';
-import type { FlagValues } from './flags.ts';
+import { type FlagValues, inGroup } from './flags.ts';
 import { saveCluster, withPaths } from './save-cluster.ts';
 import { program, say } from './screen.ts';
 import { surveyPlaces } from './shared-cluster.ts';
 
 const flags = {
-  cluster: flag.argument('CLUSTER', 'compose:PROJECT, or a file that `--save` wrote'),
+  cluster: flag.argument(
+    'CLUSTER',
+    'compose:PROJECT, k8s:NAMESPACE/STATEFULSET, or a file of `--save`',
+  ),
   hosts: flag.text('HOST,...', 'Find the members on these hosts, with `ssh`'),
-  label: flag.text('KEY=VALUE', 'Find the containers with this label'),
+  label: flag.text('KEY=VALUE', 'Find the containers, or pods in k8s:NAMESPACE, with this label'),
   endpoints: flag.text('HOST:PORT,...', 'Name the members by client port'),
   save: flag.text('FILE', 'Write the cluster to FILE, for `--on FILE`'),
+  ...inGroup('Pods', {
+    context: flag.text('NAME', 'Use this context of the kubeconfig', {
+      otherwise: 'the current one',
+    }),
+    toolbox: flag.text(
+      'IMAGE',
+      'Use this image of `drill setup --toolbox` for ephemeral containers',
+    ),
+    secret: flag.text('NAME', 'Take the client certificate or the password from this Secret'),
+  }),
   ...accessFlags,
 } as const;
 type Flags = FlagValues<typeof flags>;
@@ -48,6 +62,7 @@ export default command({
   examples: {
     'attach compose:staging --save staging.yaml': 'Find the etcd containers of a Compose project',
     'attach --hosts etcd-1,etcd-2,etcd-3 --save staging.yaml': 'Find etcd on three hosts',
+    'attach k8s:shop/etcd --save staging.yaml': 'Find the pods of a StatefulSet, with `kubectl`',
     'run partition --on staging.yaml': 'Then run a drill on them',
   },
   notes: [
@@ -61,9 +76,10 @@ export default command({
     3: 'It was not found, or is incomplete',
   },
   run: async (given) => {
-    const { places, tls } = await find(given);
+    const found = await find(given);
+    const { places } = found;
     const attendance = await readAttendance(places);
-    if (showsOutage(attendance)) return attachBroken(given, { places, tls }, attendance);
+    if (showsOutage(attendance)) return attachBroken(given, found, attendance);
     const members = await surveyPlaces(places, loginFor(given));
     const drills = await drillsFor(members);
     const obstacle = await whyNotWrite(members, loginFor(given));
@@ -71,11 +87,12 @@ export default command({
     print([
       ...describe(members),
       ...possible(members, drills),
+      ...roleLines(members),
       ...(lacksRoot ? ['', withoutRoot] : []),
       ...(obstacle === undefined ? [] : ['', `No drill runs at the moment. ${obstacle}`]),
     ]);
     if (given.save === undefined) return;
-    await saveCluster(given.save, members, tls);
+    await saveCluster(given.save, { ...found, places: members });
     print([
       '',
       `Saved to ${given.save}. ${lacksRoot ? 'As a user with the role root,' : 'Now'} take a backup, and run a drill:`,
@@ -85,17 +102,14 @@ export default command({
   },
 });
 
-async function attachBroken(
-  given: Flags,
-  { places, tls }: Found,
-  attendance: Attendance,
-): Promise<void> {
+async function attachBroken(given: Flags, found: Found, attendance: Attendance): Promise<void> {
+  const { places } = found;
   const file = given.save ?? fileIn(given);
   print(outageLines(places, attendance, file ?? 'cluster.yaml'));
   if (file === undefined)
     print(['', 'For `--on`, first run this again with `--save cluster.yaml`.']);
   if (given.save === undefined) return;
-  await saveCluster(given.save, places, tls);
+  await saveCluster(given.save, found);
   print(['', `Saved to ${given.save}.`]);
 }
 
@@ -103,11 +117,22 @@ const withoutRoot =
   'drill is not logged in with the role root, so it cannot take backups. Drills need write access to the prefix `drill/`, which was not checked.';
 
 const fileIn = ({ cluster }: Flags): string | undefined =>
-  cluster?.startsWith('compose:') ? undefined : cluster;
+  /^(?:compose|k8s):/.test(cluster ?? '') ? undefined : cluster;
 
 const loginFor = (given: Flags): Login => loginOf({ ...given, on: fileIn(given) }, process.env);
 
 async function find(given: Flags): Promise<Found> {
+  const { cluster, hosts, context, toolbox, secret } = given;
+  if (cluster?.startsWith('k8s:') && (hosts ?? given.endpoints) === undefined)
+    return findInPods(cluster, given);
+  if ((context ?? toolbox ?? secret) !== undefined)
+    throw new DrillError(
+      '`--context`, `--toolbox` and `--secret` need `k8s:NAMESPACE/STATEFULSET`.',
+    );
+  return findElsewhere(given);
+}
+
+async function findElsewhere(given: Flags): Promise<Found> {
   const { cluster, label, hosts } = given;
   const isNamed = (cluster ?? label ?? hosts) !== undefined;
   const endpoints =
@@ -117,7 +142,7 @@ async function find(given: Flags): Promise<Found> {
   const [, project] = /^compose:(.+)$/.exec(cluster ?? '') ?? [];
   if ([cluster, label, endpoints, hosts].filter((way) => way !== undefined).length !== 1)
     throw new DrillError(
-      'Name one cluster: `compose:PROJECT`, a cluster file, `--hosts HOST,…`, `--label KEY=VALUE` or `--endpoints HOST:PORT,…`.',
+      'Name one cluster: `compose:PROJECT`, `k8s:NAMESPACE/STATEFULSET`, a cluster file, `--hosts HOST,…`, `--label KEY=VALUE` or `--endpoints HOST:PORT,…`.',
     );
   if (cluster !== undefined && project === undefined) return findInFile(cluster);
   if (hosts !== undefined) return findOnHosts(hosts.split(/[\s,]+/).filter(Boolean), given);
@@ -130,8 +155,12 @@ async function find(given: Flags): Promise<Found> {
 
 async function findInFile(path: string): Promise<Found> {
   const places = await readClusterFile(path, process.env);
-  const { tls } = parseClusterFile(path);
-  return { places, tls: tls && withPaths(tls, (file) => resolve(dirname(path), fromHome(file))) };
+  const { tls, user } = parseClusterFile(path);
+  return {
+    places,
+    user,
+    tls: tls && withPaths(tls, (file) => resolve(dirname(path), fromHome(file))),
+  };
 }
 
 async function findInContainers(given: Flags, label: string): Promise<Place[]> {

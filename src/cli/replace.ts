@@ -19,15 +19,17 @@ import { command } from './command.ts';
 import { loginOf } from './diagnose/login.ts';
 import { flag } from './flag.ts';
 import { performRepair } from './repair.ts';
+import { operatorPaused } from './restore/restore-flags.ts';
 import { print, program, say } from './screen.ts';
 
 const flags = {
-  member: flag.argument('MEMBER', 'The name of the member, or its host or container', {
+  member: flag.argument('MEMBER', 'The name of the member, or its host, container or pod', {
     required: true,
   }),
   on: { ...on, required: true },
   yes: flag.switch('Perform the plan'),
   script: flag.switch('Print the steps as a shell script instead'),
+  'operator-paused': operatorPaused,
   output: flag.text('DIR', 'Write the report to a new folder in DIR', { otherwise: 'reports' }),
 } as const;
 
@@ -38,7 +40,7 @@ export default command({
     'replace m3 --on prod.yaml --yes': 'Give m3 a new id and the data of the other members',
   },
   notes: [
-    'It works on systemd units, containers and kubeadm, while the other members have a quorum. The old data is moved aside, and the configuration of the member stays as it is.',
+    'It works on systemd units, containers, pods and kubeadm, while the other members have a quorum. The old data is moved aside, and the configuration of the member stays as it is.',
     'If it is interrupted, run it again. It also adds a member that is not in the member list.',
   ],
   exitCodes: {
@@ -46,17 +48,28 @@ export default command({
     1: 'The new member differs from the others',
     3: 'It was refused, or a step failed',
   },
-  async run({ member, on: file, yes, script, output = 'reports' }) {
+  async run({
+    member,
+    on: file,
+    yes,
+    script,
+    output = 'reports',
+    'operator-paused': isOperatorPaused,
+  }) {
     if (yes && script) throw new DrillError('`--script` changes nothing. Remove it, or `--yes`.');
     const places = await readClusterFile(file, process.env);
     const place = await findPlace(member, places, file);
     await using opened = new AsyncDisposableStack();
-    const host = await openHost(place, opened, printSteps(process.stderr));
+    const host = await openHost(place, {
+      opened,
+      announce: printSteps(process.stderr),
+      isOperatorPaused,
+    });
     const others = places.filter((each) => each !== place).map(({ target }) => target);
     const standing = await readStanding(host.member, others, file);
     const steps = await replaceSteps({ place, host, standing, etcdctl: etcdctlFor(file) });
     const plan = planOf(host, standing, others.length);
-    const again = `${program()} replace ${quoted(member)} --on ${quoted(file)} --yes`;
+    const again = `${program()} replace ${quoted(member)} --on ${quoted(file)}${isOperatorPaused ? ' --operator-paused' : ''} --yes`;
     if (script) requireScriptable(file);
     if (script) return print(scriptOf([...plan, scriptNeeds], steps));
     if (!yes) return await showPlan(plan, steps, again);

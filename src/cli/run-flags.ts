@@ -20,6 +20,7 @@ export const guestFlags = inGroup(shared, {
   }),
   'without-backup': flag.switch('Break the cluster without a backup'),
   'allow-quorum-loss': flag.switch('Inject faults that take the quorum away'),
+  'allow-stop': flag.switch('Stop members in pods, which stay stopped if drill dies'),
   yes: flag.switch('Do not ask for confirmation', { reproduce: false }),
 });
 

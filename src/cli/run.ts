@@ -72,7 +72,8 @@ export default command({
 
 async function run(flags: RunFlags): Promise<number> {
   const config = await loadConfig(process.cwd());
-  const shared = flags.on === undefined ? undefined : await membersIn(flags.on);
+  const shared =
+    flags.on === undefined ? undefined : await membersIn(flags.on, flags['allow-stop']);
   if (shared) refuseOwnClusters(flags);
   const settled = await settleRun(shared ? { ...flags, ...flagsAbout(shared) } : flags, config);
   const reporters = flags.reporter.length > 0 ? flags.reporter : config.reporters;

@@ -3,10 +3,12 @@ import { dirname, relative, resolve } from 'node:path';
 import { stringify } from 'yaml';
 import { type ClusterFile, parseClusterFile } from '../cluster/external/cluster-file.ts';
 import type { Place } from '../cluster/external/identify-members.ts';
+import type { Namespace, PodName } from '../cluster/external/pods/api.ts';
 import { endpointOf, endpointText } from '../etcd/endpoint.ts';
 import { DrillError, messageOf } from '../lib/errors.ts';
 import { makeFolder } from '../lib/private-folder.ts';
 import { writeWhole } from '../report/formats/reporter.ts';
+import type { Found } from './attach/find-on-hosts.ts';
 import { writableFolder } from './writable-folder.ts';
 
 type Files = NonNullable<ClusterFile['tls']>;
@@ -14,20 +16,26 @@ type Files = NonNullable<ClusterFile['tls']>;
 /** Writes a cluster file, whole or not at all. It replaces only a file of the same cluster. */
 export async function saveCluster(
   path: string,
-  members: readonly Place[],
-  tls: Files | undefined,
+  { places: members, tls, user: named }: Found,
 ): Promise<void> {
   const exists = existsSync(path);
   if (exists && statSync(path).size > 0 && !namesOneOf(members, path))
     throw new DrillError(
       `${path} exists, and is not a file of this cluster. Remove it, or choose another name for \`--save\`.`,
     );
-  const user = members[0]?.target.credentials?.user;
+  const [first] = members;
+  const user = first?.pod ? named : first?.target.credentials?.user;
   const file: ClusterFile = {
-    members: members.map(({ target, container, host, isMoving }) => ({
-      ...(!isMoving && {
-        endpoint: endpointText({ scheme: target.tls ? 'https' : 'http', address: target.address }),
-      }),
+    ...(first?.pod && { kubernetes: namespaceOf(first.pod) }),
+    members: members.map(({ target, container, host, pod, isMoving }) => ({
+      ...(pod && { pod: pod.name }),
+      ...(!isMoving &&
+        !pod && {
+          endpoint: endpointText({
+            scheme: target.tls ? 'https' : 'http',
+            address: target.address,
+          }),
+        }),
       ...(container !== undefined && { container }),
       ...(host !== undefined && { host }),
     })),
@@ -40,18 +48,24 @@ export async function saveCluster(
   });
 }
 
-/** Whether the file has the endpoint or the container of a member. A host may run members of several clusters. */
+const namespaceOf = ({ name: _, ...namespace }: PodName): Namespace => namespace;
+
+/** Whether the file has the endpoint, container or pod of a member. A host may run members of several clusters. */
 function namesOneOf(members: readonly Place[], path: string): boolean {
-  let saved: ClusterFile['members'];
+  let saved: ClusterFile;
   try {
-    saved = parseClusterFile(path).members;
+    saved = parseClusterFile(path);
   } catch (error) {
     if (error instanceof DrillError) return false;
     throw error;
   }
-  return saved.some(({ endpoint = '', container }) =>
+  const { context, namespace } = saved.kubernetes ?? {};
+  const isThere = ({ pod }: Place): boolean =>
+    pod?.context === context && pod?.namespace === namespace;
+  return saved.members.some(({ endpoint = '', container, pod }) =>
     members.some(
       (member) =>
+        (pod !== undefined && member.pod?.name === pod && isThere(member)) ||
         member.target.address === endpointOf(endpoint, 'http').address ||
         (container !== undefined && member.container === container),
     ),

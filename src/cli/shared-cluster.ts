@@ -16,6 +16,7 @@ import { requireExternal } from '../cluster/external/guard-faults.ts';
 import {
   type IdentifiedMember,
   identifyMembers,
+  machineName,
   type Place,
 } from '../cluster/external/identify-members.ts';
 import { timeoutsOf } from '../cluster/external/member-timeouts.ts';
@@ -37,8 +38,13 @@ import type { GuestFlags, RunFlags } from './run-flags.ts';
 import { warnings } from './screen.ts';
 
 /** The members in a cluster file: who they are, and what drill can do to them. */
-export const membersIn = async (path: string): Promise<SurveyedMember[]> =>
-  surveyPlaces(await readClusterFile(path, process.env), loginOf({ on: path }, process.env));
+export async function membersIn(path: string, allowsStop = false): Promise<SurveyedMember[]> {
+  const places = await readClusterFile(path, process.env);
+  const members = await surveyPlaces(places, loginOf({ on: path }, process.env));
+  if (allowsStop) return members;
+  const hold = `if drill dies, a pod stays stopped until ${advice`fault heal --all --on ${path}`}. Confirm that with \`--allow-stop\` (in a game day, with \`allowStop: true\` in the plan)`;
+  return members.map((each) => (each.pod ? { ...each, lacks: { hold, ...each.lacks } } : each));
+}
 
 /** The same for any members. Prints what people should know about the cluster. */
 export async function surveyPlaces(
@@ -117,9 +123,9 @@ export const clusterName = (path: string): string => basename(path).replace(/\.y
 
 /** What reports say about the images of a cluster that drill did not start. */
 export function imagesOf(members: readonly IdentifiedMember[]): Images {
-  const [first = unknownImage, ...others] = members.map(({ status, container, host, target }) => ({
-    reference: container ?? host ?? target.address,
-    version: status.version,
+  const [first = unknownImage, ...others] = members.map((member) => ({
+    reference: machineName(member) ?? member.target.address,
+    version: member.status.version,
     source: 'running cluster',
   }));
   return { images: [first, ...others], laterImages: [] };

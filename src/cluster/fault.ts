@@ -117,6 +117,10 @@ export interface FaultTarget {
   readonly container: string;
   /** The host instead, if it was reached through SSH. */
   readonly host?: string;
+  /** In a pod instead: the command that runs a program in that container. */
+  readonly exec?: string;
+  /** drill has no shell that sees its process. */
+  readonly hasNoShell?: true;
   /** Default: `etcd`. */
   readonly processName?: string;
   /** Runs commands, and the undo scripts if drill dies. */

@@ -73,7 +73,7 @@ export function openMemberLog(
   let whole: Promise<unknown> = Promise.resolve();
 
   const onLine = (printed: string): void => {
-    file?.write(`${printed}\n`);
+    file?.write(`${withoutUnknownValue(printed)}\n`);
     const line = redact(inUsualFormat(printed));
     lines += 1;
     if (head.length < headLines) head.push(line);
@@ -142,6 +142,10 @@ export function openMemberLog(
     },
   };
 }
+
+/** etcd logs every variable with its prefix that it does not know, such as ETCD_ROOT_PASSWORD. */
+const withoutUnknownValue = (line: string): string =>
+  line.replace(/("environment-variable": ?"\w+=)(?:[^"\\]|\\.)*/, '$1…');
 
 /** The fatal JSON line of another program may explain an exit, but must not read like a crash of etcd. */
 function asLastWords(line: string, message: string): string | undefined {

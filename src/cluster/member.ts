@@ -16,7 +16,7 @@ export interface Member extends FaultTarget, DiskOwner, AsyncDisposable {
   readonly state: MemberState | 'created';
   /** Its zone, if the cluster's spec names zones. */
   readonly zone?: string;
-  /** Shell scripts that start, stop and kill it on its host, if it runs on one. */
+  /** Shell scripts that start, stop and kill it on its host, or its pod from this machine. */
   readonly scripts?: Readonly<Record<'start' | 'stop' | 'kill', string>> | undefined;
   /** Name of the container that runs etcd. */
   readonly etcdContainer: string;
@@ -32,8 +32,6 @@ export interface Member extends FaultTarget, DiskOwner, AsyncDisposable {
   readonly admin: EtcdAdmin;
   /** Whether etcd calls itself healthy, or why not. */
   health(): Promise<{ healthy: boolean; reason?: string }>;
-  /** drill knows only its client port. */
-  readonly hasNoShell?: true;
   /** drill cannot read its log. */
   readonly hasNoLog?: true;
   /** The first and last lines of its log. */
@@ -45,10 +43,14 @@ export interface Member extends FaultTarget, DiskOwner, AsyncDisposable {
   ending(): Promise<EtcdEnding>;
   /** Starts etcd with the same address, port, firewall rules and disks. */
   start(): Promise<void>;
-  /** Sends SIGKILL. */
+  /** Sends SIGKILL. A pod is deleted with the shortest grace. */
   kill(): Promise<void>;
   /** Sends SIGTERM, and SIGKILL after 10 s. */
   stop(): Promise<void>;
+  /** Only in a pod: evicts it as soon as its disruption budget allows. Kubernetes starts it again, as after `kill`. */
+  evict?(): Promise<void>;
+  /** Only in a pod: adds the container that `session` is a shell in. */
+  openShell?(): Promise<void>;
   /** Freezes every thread of etcd; the kernel keeps acknowledging its packets. */
   pause(): Promise<void>;
   /** Lets a paused etcd continue. */

@@ -39,6 +39,11 @@ export function etcdctl(
   const { hasVariable, overridden = [] } = shell;
   const login = withoutPassword(loginOf(shell));
   const endpoints = at.flatMap(({ endpoint }) => endpoint || []).join(',');
+  const { inPod } = at[0] ?? {};
+  if (inPod)
+    return [...inPod.exec, 'etcdctl', ...words, '--endpoints', endpoints, ...inPod.login]
+      .map(quoted)
+      .join(' ');
   // Its own `etcdctl` uses the v2 API otherwise.
   const api = answering(shell).some(({ version }) => version.startsWith('3.3.'))
     ? 'ETCDCTL_API=3 '
@@ -56,6 +61,7 @@ export function drillCommand(shell: Shell, words: readonly string[], at?: string
   const endpoint = at ?? takingCommands(shell)[0]?.endpoint;
   const direct = endpoint ? ['--endpoints', endpoint, ...loginOf(shell)] : [];
   // The file names the user who lacks it.
-  const access = clusterFile === undefined || lacksRoot || at ? direct : ['--on', clusterFile];
+  const isDirect = (lacksRoot || at) && !shell.members.some(({ inPod }) => inPod);
+  const access = clusterFile === undefined || isDirect ? direct : ['--on', clusterFile];
   return ['drill', ...words, ...access].map(quoted).join(' ');
 }

@@ -7,11 +7,11 @@ export interface Machine extends MachineFacts, AsyncDisposable {
   readCpu(): Promise<CpuPeriods | undefined>;
 }
 
-/** The machine of the member at an address. Undefined if the user named no machines. */
+/** The machine of the member at an address. Undefined if the user named no machines; `scripted` if a pod hides its settings. */
 export type FindMachine = (
   address: string,
   info: MemberInfo,
-) => Promise<Machine | 'unread' | undefined>;
+) => Promise<Machine | 'unread' | 'scripted' | undefined>;
 
 export interface CpuPeriods {
   readonly periods: number;

@@ -13,7 +13,7 @@ import {
   whyNotToHash,
 } from './compare-data.ts';
 import { findOtherList, findRoster, type Roster, type Seat } from './find-roster.ts';
-import type { FindMachine, Machine } from './machine.ts';
+import type { FindMachine } from './machine.ts';
 import { answering, hasAlarm, healthy, isVoter, silent } from './members.ts';
 import { awakeClock } from './probes.ts';
 import { askAsStranger, askForAccess, askV2Api } from '../etcd/read-access.ts';
@@ -130,7 +130,7 @@ async function observe(
     clusterId,
     strangers,
     unlisted,
-    namesMachines: machines.some(Boolean),
+    namesMachines: machines.some((machine) => machine && machine !== 'scripted'),
     listed: roster.listed.map((info) => ({
       ...info,
       isLearner: info.isLearner || forgotten.includes(info.id),
@@ -145,13 +145,18 @@ async function observe(
   };
 }
 
-type Machines = readonly (Machine | 'unread' | undefined)[];
+type Machines = readonly Awaited<ReturnType<FindMachine>>[];
+
+const withoutMachine = { unread: because.unreadMachine, scripted: because.scripted };
 
 async function readSettings({ target, info }: Seat, machine: Machines[number]) {
   // The schema drops the functions of an open machine.
   const facts = typeof machine === 'object' ? machineFacts.parse(machine) : undefined;
   return {
-    machine: seenOr(facts, machine === 'unread' ? because.unreadMachine : because.noMachines),
+    machine: seenOr(
+      facts,
+      typeof machine === 'string' ? withoutMachine[machine] : because.noMachines,
+    ),
     commandLine: await readCommandLine(target, facts?.keyTypes !== undefined),
     ...(await refusedAt(target, info)),
   };
@@ -173,7 +178,12 @@ async function watch(roster: Roster, watchMs: number, machines: Machines) {
     Promise.all(
       roster.seats.map(({ target }, at) => {
         const machine = machines[at];
-        return watchMember(target, watchMs, clock, machine === 'unread' ? undefined : machine);
+        return watchMember(
+          target,
+          watchMs,
+          clock,
+          typeof machine === 'string' ? undefined : machine,
+        );
       }),
     ),
   ]);

@@ -14,7 +14,7 @@ import { unansweredLogin } from '../etcd/explain-silence.ts';
 import { type MemberVersion, readVersion } from '../etcd/read-version.ts';
 
 /** How to reach a member. */
-export interface StateTarget extends Pick<EtcdTarget, 'address' | 'tls'> {
+export interface StateTarget extends Pick<EtcdTarget, 'address' | 'tls' | 'inPod'> {
   readonly name: string;
   readonly admin: EtcdAdmin;
   /** Its entry in the member list, if known. */
@@ -110,12 +110,13 @@ function alarmsIn(asked: readonly Asked[]): ClusterState['alarms'] {
 const undecided = 'not_decided';
 
 async function ask(target: StateTarget): Promise<Asked> {
-  const { name, admin, address, tls, info } = target;
+  const { name, admin, address, tls, info, inPod } = target;
   const member = {
     ...blankMember(name),
     ...(info && { id: info.id, isLearner: info.isLearner }),
     // Without a scheme, a certificate in a variable of `etcdctl` would turn on TLS.
     endpoint: endpointText({ scheme: tls ? 'https' : 'http', address }),
+    ...(inPod && { inPod }),
   };
   try {
     const [told, version] = await Promise.all([

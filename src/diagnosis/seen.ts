@@ -25,8 +25,9 @@ export type Having<T, K> = {
 /** The usual reasons. */
 export const because = {
   noAnswer: 'no answer',
-  noMachines: 'needs `--on` with hosts or containers',
+  noMachines: 'needs `--on` with hosts, containers or pods',
   unreadMachine: 'could not be read from the host or container',
+  scripted: 'a script in the pod makes the settings, and its log no longer has them',
   noMetrics: 'not in the metrics of the client port',
   noWatch: 'needs a watch, without `--quick`',
   restarted: 'a restart interrupted the watch',

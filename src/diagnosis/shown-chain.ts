@@ -2,6 +2,7 @@ import { X509Certificate } from 'node:crypto';
 import { connect, type DetailedPeerCertificate, type TLSSocket } from 'node:tls';
 import type { EtcdTarget } from '../etcd/client.ts';
 import { tlsTo } from '../etcd/connection.ts';
+import { routeTo } from '../etcd/route.ts';
 
 const answersWithinMs = 3000;
 
@@ -24,6 +25,7 @@ export function shownBy({
     const socket = connect({
       host: hostname.replace(/^\[|\]$/g, ''),
       port: Number(port || 443),
+      path: routeTo(address)?.path,
       ...tlsTo(address, tls),
       rejectUnauthorized: false,
     });

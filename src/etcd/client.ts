@@ -19,6 +19,8 @@ export interface EtcdTarget {
   readonly credentials?: Credentials;
   /** The flags with which a command of drill found it, without the user: commands in messages repeat them. */
   readonly flags?: readonly string[];
+  /** If only pods reach it: the words before and after a command of `etcdctl` that is recommended. */
+  readonly inPod?: { readonly exec: readonly string[]; readonly login: readonly string[] };
 }
 
 /** How a client proves who it is. */

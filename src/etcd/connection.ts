@@ -1,6 +1,7 @@
 import { connect, type ClientHttp2Session } from 'node:http2';
 import { connect as connectSocket, isIP } from 'node:net';
 import { messageOf } from '../lib/errors.ts';
+import { routeTo } from './route.ts';
 
 /** PEM files; without `ca`, Node's certificate authorities are used. */
 export interface Tls {
@@ -108,12 +109,14 @@ export function openConnection(address: string, tls?: Tls): Connection {
 
   function attempt(): void {
     const path = socketPath(address);
+    const route = routeTo(address);
     const options = { settings: { initialWindowSize: windowBytes }, maxSessionMemory };
     const http2 =
       path === undefined
         ? connect(`${tls === undefined ? 'http' : 'https'}://${address}`, {
             ...options,
             ...(tls && tlsTo(address, tls)),
+            ...(route && { path: route.path }),
           })
         : connect('http://localhost', { ...options, createConnection: () => connectSocket(path) });
     let error = 'connection closed before the HTTP/2 handshake';
@@ -123,7 +126,7 @@ export function openConnection(address: string, tls?: Tls): Connection {
       if (!sessions.delete(http2)) return;
       if (current?.http2 === http2) current = undefined;
       attempts = attempts.filter((other) => other !== http2);
-      if (attempts.length === 0) settle(undefined, error);
+      if (attempts.length === 0) settle(undefined, route?.failure()?.reason ?? error);
     };
     http2.on('error', (cause) => (error = complaint(cause)));
     http2.once('close', lost);

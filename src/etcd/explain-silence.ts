@@ -5,6 +5,7 @@ import { InAnotherCluster } from './by-cluster.ts';
 import type { EtcdTarget } from './client.ts';
 import { isOwnAddress } from './endpoint.ts';
 import { needsLogin } from './error.ts';
+import { routeTo } from './route.ts';
 
 /** An address that did not answer. */
 export interface Silence {
@@ -22,9 +23,12 @@ export function explainSilence(silent: readonly Silence[], what = 'No member ans
 const usual =
   'Check that etcd is running, that these are client addresses, and the credentials (`--cacert`, `--cert`, `--key`, `--user`, or `tls` and `user` in the cluster file).';
 
+const inPod =
+  'Check that its pod runs: `drill diagnose --on FILE` says why not. If drill found no client certificate or password, check that you may get its Secrets, or name one when you attach, with `--secret`, `--cert` or `--user`.';
+
 /** Members in pods, and behind a load balancer, announce addresses that work only there. */
 export const nameEach =
-  'Name each member in `--endpoints` by an address that leads to it from here, for example with a `kubectl port-forward` to each pod, or run drill where their own addresses work.';
+  'Name each member in `--endpoints` by an address that leads to it from here, or run drill where their own addresses work. For pods, use `drill attach k8s:NAMESPACE/STATEFULSET`.';
 
 /** Errors of servers that accept no connection without TLS, or without the right certificate. */
 export const tlsRefusal = /alert|closed before|Protocol error/i;
@@ -78,6 +82,7 @@ export function remedyFor({ target, error }: Silence): string | undefined {
   if (refusesLogins.test(said)) return `Restart it: ${restartForLogins}.`;
   if (error instanceof InAnotherCluster)
     return 'It was started or restored on its own: `drill diagnose` says how to get it back.';
+  if (routeTo(address)) return inPod;
   if (said.includes('ECONNREFUSED')) return isOwnAddress(address) ? refusedHere : refused;
   if (/ENOTFOUND|EAI_AGAIN/.test(said)) return `This machine does not know that name. ${nameEach}`;
   if (said.includes('authentication failed')) return 'Check the user and its password.';

@@ -3,6 +3,7 @@ import { get as getSecure } from 'node:https';
 import { text } from 'node:stream/consumers';
 import type { EtcdTarget } from './client.ts';
 import { socketPath, tlsTo } from './connection.ts';
+import { routeTo } from './route.ts';
 
 export interface HttpAnswer {
   readonly status: number;
@@ -18,14 +19,12 @@ export function getHttp(
 ): Promise<HttpAnswer> {
   const signal = AbortSignal.timeout(withinMs);
   const socket = socketPath(address);
+  const options = { signal, socketPath: socket ?? routeTo(address)?.path };
   return new Promise((resolve, reject) => {
     const request =
       tls === undefined
-        ? getPlain(`http://${socket === undefined ? address : 'localhost'}${path}`, {
-            signal,
-            ...(socket !== undefined && { socketPath: socket }),
-          })
-        : getSecure(`https://${address}${path}`, { signal, ...tlsTo(address, tls) });
+        ? getPlain(`http://${socket === undefined ? address : 'localhost'}${path}`, options)
+        : getSecure(`https://${address}${path}`, { ...options, ...tlsTo(address, tls) });
     request.once('response', (response) => {
       const { statusCode: status = 0, headers } = response;
       text(response).then((body) => resolve({ status, headers, body }), reject);

@@ -156,9 +156,9 @@ export const shellPhases = (
 });
 
 /** The command that runs `script` where the fault runs it, for people. */
-export const byHand = ({ container, host }: FaultTarget, script: string): string =>
+export const byHand = ({ container, host, exec }: FaultTarget, script: string): string =>
   host === undefined
-    ? `docker exec ${container} sh -c ${quoted(script)}`
+    ? `${exec ?? `docker exec ${container}`} sh -c ${quoted(script)}`
     : `ssh ${host} ${quoted(`sudo sh -c ${quoted(script)}`)}`;
 
 interface Named {

@@ -24,6 +24,7 @@ import { reorder } from './network/reorder.ts';
 import { reset } from './network/reset.ts';
 import { zones } from './network/zones.ts';
 import { crashLoop } from './process/crash-loop.ts';
+import { evict } from './process/evict.ts';
 import { kill } from './process/kill.ts';
 import { pause } from './process/pause.ts';
 import { slowStart } from './process/slow-start.ts';
@@ -41,7 +42,7 @@ const families = {
   network: [partition, delay, loss, duplicate, reorder, corrupt, bandwidth, zones, reset, flapping],
   disk: [diskErrors, diskFull, diskLatency, diskNoisy, diskReadOnly, diskStall, diskThrottle,
     poolFull, powerLoss, bitFlip, truncate, dataLoss],
-  process: [crashLoop, kill, pause, slowStart, stop, wrongFlag],
+  process: [crashLoop, evict, kill, pause, slowStart, stop, wrongFlag],
   resources: [cpuBurn, cpuQuota, fileDescriptors, memoryLimit],
   time: [clockSkew],
 } satisfies Record<FaultFamily, unknown>;

@@ -10,7 +10,10 @@ import type { Plan } from './plan.ts';
 export function namesOfCluster({ cluster }: Plan): string[] {
   if (typeof cluster !== 'string') return [''];
   try {
-    return parseClusterFile(cluster).members.map(({ endpoint, container = '' }) =>
+    const { members, kubernetes } = parseClusterFile(cluster);
+    if (kubernetes)
+      return members.map(({ pod }) => [kubernetes.context, kubernetes.namespace, pod].join('/'));
+    return members.map(({ endpoint, container = '' }) =>
       endpointOf(endpoint ?? container, 'http').address.replace(/^localhost:/, '127.0.0.1:'),
     );
   } catch (error) {

@@ -15,6 +15,7 @@ export interface Place extends Identity {
   /** The quota of an external cluster, if known. `Infinity` if it is switched off. */
   readonly quotaBytes?: number | undefined;
   readonly backup: Plan['backup'];
+  readonly allowStop?: boolean | undefined;
   /** The folder of the day. */
   readonly folder: string;
   /** Time of the day. */

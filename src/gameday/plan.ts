@@ -137,6 +137,10 @@ export const planSchema = z.strictObject({
     .union([text, z.literal(false)])
     .default('backups')
     .describe('Folder with a backup of the last 24 hours; false: none is needed'),
+  allowStop: z
+    .boolean()
+    .optional()
+    .describe('Stages may stop members in pods, which stay stopped if drill dies'),
   roles: z
     .strictObject({ owner: text, coordinator: text, reporter: text })
     .partial()

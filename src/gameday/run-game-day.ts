@@ -136,6 +136,7 @@ export async function runGameDay(
       etcd: isOwn ? cluster.etcd : undefined,
       // A cluster that has just started has no backup.
       backup: !isOwn && plan.backup,
+      allowStop: plan.allowStop,
       folder,
       nowMs,
       note,

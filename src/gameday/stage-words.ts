@@ -63,10 +63,11 @@ const keepFlags = ({ keep, keepLast }: Stage): string[] => [
   ...(keepLast === undefined ? [] : [`--keep-last=${keepLast}`]),
 ];
 
-const clusterFlags = ({ cluster, backup }: Place): string[] => [
+const clusterFlags = ({ cluster, backup, allowStop }: Place): string[] => [
   '--yes',
   `--on=${cluster}`,
   ...(backup === false ? ['--without-backup'] : ['--backup', backup]),
+  ...(allowStop ? ['--allow-stop'] : []),
 ];
 
 const setFlags = (settings: readonly string[]): string[] =>

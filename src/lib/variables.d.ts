@@ -28,6 +28,12 @@ interface Variables {
   DRILL_COMMAND?: string | undefined;
   /** The file in which the GitHub action keeps its images; default `~/.cache/etcd-drill/images.tar` */
   DRILL_IMAGES?: string | undefined;
+  /** The kubeconfig for members in pods; default `~/.kube/config` */
+  KUBECONFIG?: string | undefined;
+  /** Without a kubeconfig, drill uses the service account of its pod at this API server */
+  KUBERNETES_SERVICE_HOST?: string | undefined;
+  /** The port of that API server */
+  KUBERNETES_SERVICE_PORT?: string | undefined;
   /** The address of the Docker engine, also `ssh://user@host` */
   DOCKER_HOST?: string | undefined;
   /** The Docker context to use without `DOCKER_HOST` */

@@ -5,7 +5,7 @@ import { refuse } from './shell.ts';
 // Lines for the `files` shell of a host. The data folder may be a disk of its own, so only its content moves: to
 // `member.SUFFIX`, and a separate log to `LOG.SUFFIX`.
 
-type Folders = Pick<MemberDescription, 'dataFolder' | 'logFolder' | 'owner'>;
+type Folders = Pick<MemberDescription, 'dataFolder' | 'logFolder' | 'owner' | 'runner'>;
 
 export const hasSeparateLog = ({ dataFolder, logFolder }: Folders): boolean =>
   logFolder !== `${dataFolder}/member/wal`;
@@ -29,7 +29,10 @@ export function createFolders(member: Folders): string[] {
   const { dataFolder, logFolder, owner } = member;
   const [user = '0', group = '0'] = owner.split(':');
   const create = (folder: string): string =>
-    `install -d -m 700 -o ${quoted(user)} -g ${quoted(group)} ${quoted(folder)}`;
+    // In a pod, the shell is etcd's own user, who may not own the volume.
+    member.runner.kind === 'stateful-pod'
+      ? `mkdir -p -m 700 ${quoted(folder)}`
+      : `install -d -m 700 -o ${quoted(user)} -g ${quoted(group)} ${quoted(folder)}`;
   return [
     `[ -e ${quoted(`${dataFolder}/member`)} ] || ${create(dataFolder)}`,
     ...(hasSeparateLog(member)
@@ -37,6 +40,10 @@ export function createFolders(member: Folders): string[] {
       : []),
   ];
 }
+
+/** The `uid:gid` that new files need, as a word of a script. */
+export const ownerOf = ({ owner, dataFolder }: Folders): string =>
+  owner ? quoted(owner) : `"$(stat -Lc %u:%g ${quoted(dataFolder)})"`;
 
 /** Goes to the data folder, which must exist, and waits for commands that a killed drill has left running there. */
 export const enterFolder = (member: Folders): string[] => [
@@ -66,6 +73,7 @@ export function moveData(
           '[ ! -e member/snap/db ] || flock -w 10 member/snap/db true ||',
           `  ${refuse(`An etcd still has its data in ${member.dataFolder} open. Stop that process.`)}`,
         ]),
+    ...(!from && member.runner.kind === 'stateful-pod' ? [takeNotesAlong] : []),
     `[ ! -e ${source} ] || mv -T ${source} ${target}`,
     ...(hasSeparateLog(member)
       ? [
@@ -78,6 +86,10 @@ export function moveData(
     'sync .',
   ];
 }
+
+/** Bitnami's start script notes the member's id, and its removal. It fails, or deletes the data, if that is another one. */
+const takeNotesAlong =
+  'for note in member_id new_member_envs ../member_removal.log; do [ ! -f $note ] || { mkdir -p member; mv $note member/; }; done';
 
 /** /proc/self/mounts writes a space as `\040`. */
 const asMountPattern = String.raw`sed 's/[^[:alnum:]/ _-]/./g; s/ /.040/g'`;

@@ -10,7 +10,7 @@ const logMebibytes = 125;
 /** The commands that fail if the data of a member could not be moved, or if it would not start again. */
 export function startChecksOf({ member, files, checks }: Host): Command[] {
   // Those of a container may be in its image.
-  const certificates = member.runner.kind === 'container' ? [] : new Set(Object.values(member.tls));
+  const certificates = 'host' in member.runner ? new Set(Object.values(member.tls)) : [];
   const lines = [...certificates].map(
     (path) =>
       `[ -e ${quoted(path)} ] || ${refuse(`${path} is missing, so etcd would not start. Bring that file back.`)}`,

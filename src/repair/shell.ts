@@ -113,7 +113,8 @@ async function endOf(
   }
 }
 
-function outputOf(name: string, { code, stdout, stderr }: CommandResult): string {
+/** Throws a `DrillError` with what a command said, if it failed. */
+export function outputOf(name: string, { code, stdout, stderr }: CommandResult): string {
   if (code === 0) return stdout;
   const lines = (stderr.trim() || stdout.trim()).split('\n');
   // etcd's tools print their log before the error, and sometimes a stack after it.

@@ -1,5 +1,6 @@
 import { type Cluster, withElection } from '../cluster/cluster.ts';
 import type { Member } from '../cluster/member.ts';
+import { routeTo } from '../etcd/route.ts';
 import { lastWriteWithinMs } from '../facts/load-end.ts';
 import { begin } from '../lib/begin.ts';
 import { DrillError, exitCode } from '../lib/errors.ts';
@@ -121,9 +122,12 @@ export async function startClients(
   );
   // The stock client uses TLS for all endpoints or for none, and would take the others for an outage.
   const isMixed = new Set(members.map((each) => !each.application?.tls)).size > 1;
-  const application = isMixed
-    ? undefined
-    : await started('the application', () => startApplication({ members, nowMs }));
+  // Nor does it find the way into a pod.
+  const isRouted = members.some(({ address }) => routeTo(address));
+  const application =
+    isMixed || isRouted
+      ? undefined
+      : await started('the application', () => startApplication({ members, nowMs }));
   cluster.onMembership(() => {
     const present = targetsOf(cluster.present());
     const voters = targetsOf(cluster.voters());

@@ -3,6 +3,7 @@ import type { RunningProbe } from '../application/start-probe.ts';
 import { lookEveryMs, startProbes } from '../application/start-probes.ts';
 import type { Client } from '../cluster/client.ts';
 import type { Cluster } from '../cluster/cluster.ts';
+import { sharedAddress } from '../cluster/external/pods/forward.ts';
 import { placesBehind } from '../facts/probe-lags.ts';
 import { addChain, dropRules, removeChain } from '../faults/network/iptables-rules.ts';
 import { allSettled } from '../lib/all-settled.ts';
@@ -50,9 +51,11 @@ export async function watchApplication(
   const recordRestarts = await watchControlPlane(hosts, recorder);
   const recordExits = await watchServices(clients, recorder);
   const gate = openGate();
-  const endpoints = cluster
-    .voters()
-    .map(({ clientAddress, hasTls }) => `${hasTls ? 'https' : 'http'}://${clientAddress}`);
+  const endpoints = await Promise.all(
+    cluster.voters().map(async ({ clientAddress, hasTls }) => {
+      return `${hasTls ? 'https' : 'http'}://${await sharedAddress(clientAddress)}`;
+    }),
+  );
   const probes = await beginDisposable(undo, 'stop the probes', () =>
     startProbes(application, {
       containers: clients,

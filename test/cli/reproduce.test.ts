@@ -36,7 +36,8 @@ const words =
   '--set target=majority --short --control --power-cuts 9 --members 5 --etcd 3.7.3 --cluster electionMs=5000 --tls --auth --kubernetes --publish 10.0.0.1 --subnet 10.9.0.0/24 --keep-data --app shop.yaml --probe-gap 5s --seed 7 --operations 9 --timeout 5m --alerts rules.yaml --only-alert EtcdNoLeader --backup-timers stopped --prometheus /opt/prometheus --clear-within 4m';
 
 /** The same for clusters that drill did not start. */
-const onShared = '--on staging.yaml --backup nightly --without-backup --allow-quorum-loss --seed 7';
+const onShared =
+  '--on staging.yaml --backup nightly --without-backup --allow-quorum-loss --allow-stop --seed 7';
 
 test('repeats every flag that changes the outcome', () => {
   const given = flags(...words.split(' '), '--keep', '--bail', '--output', 'o');

@@ -14,7 +14,7 @@ test.for([
 ] as const)('replaces a file with %s', async ([, text]) => {
   using folder = temporaryFolder();
   const path = written(folder.path, text, 'a.yaml');
-  await saveCluster(path, members, undefined);
+  await saveCluster(path, { places: members });
   expect(readFileSync(path, 'utf8')).toBe(saved);
 });
 
@@ -24,7 +24,7 @@ test.for([
 ] as const)('keeps a file with %s', async ([, text]) => {
   using folder = temporaryFolder();
   const path = written(folder.path, text, 'a.yaml');
-  await expect(saveCluster(path, members, undefined)).rejects.toThrow(
+  await expect(saveCluster(path, { places: members })).rejects.toThrow(
     `${path} exists, and is not a file of this cluster. Remove it, or choose another name for \`--save\`.`,
   );
   expect(readFileSync(path, 'utf8')).toBe(text);
@@ -34,7 +34,7 @@ test('leaves nothing behind on a full disk', async () => {
   using folder = temporaryFolder();
   const path = join(folder.path, 'a.yaml');
   symlinkSync('/dev/full', `${path}.tmp`);
-  await expect(saveCluster(path, members, undefined)).rejects.toMatchObject({
+  await expect(saveCluster(path, { places: members })).rejects.toMatchObject({
     code: 3,
     message: expect.stringMatching(/^Cannot write .*a\.yaml: .*no space left on device/) as string,
   });

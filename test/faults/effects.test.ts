@@ -47,6 +47,7 @@ test('every fault describes its effect in the past tense', () => {
       "disk-stall": "the data disk of m1 was stalled",
       "disk-throttle": "the data disk of m1 was throttled to 20 requests/s",
       "duplicate": "20% of the packets from m1 to m2 and m3 were duplicated",
+      "evict": "m1 was evicted",
       "file-descriptors": "m1 was limited to 160 open files",
       "flapping": "m1 was cut off from m2 and m3 repeatedly (planned: 3 s on, 3 s off)",
       "kill": "m1 was killed and stayed down",

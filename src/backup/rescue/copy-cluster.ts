@@ -1,3 +1,4 @@
+import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { mkdir, rename, rm } from 'node:fs/promises';
@@ -6,7 +7,9 @@ import { addAbortSignal, Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { describeMember } from '../../cluster/external/describe/describe-member.ts';
 import type { MemberDescription } from '../../cluster/external/describe/description.ts';
-import type { Place } from '../../cluster/external/identify-members.ts';
+import { machineName, type Place } from '../../cluster/external/identify-members.ts';
+import { runInPod } from '../../cluster/external/pods/ephemeral.ts';
+import { filesContainer } from '../../cluster/external/pods/files-container.ts';
 import { runOnHost } from '../../cluster/external/ssh.ts';
 import { connectEngine } from '../../docker/connect-engine.ts';
 import { openClient } from '../../etcd/client.ts';
@@ -41,7 +44,7 @@ export async function copyCluster(
     } catch (error) {
       signal?.throwIfAborted();
       refuseFull(error, work);
-      const name = place.host ?? place.container ?? place.target.member;
+      const name = machineName(place) ?? place.target.member;
       failures.push(`The files of ${name} were not read: ${messageOf(error)}`);
       // A part of a log would look like a whole one.
       await rm(to, { recursive: true, force: true });
@@ -144,25 +147,34 @@ async function copyFiles(
   const { runner } = member;
   if (runner.kind === 'container')
     return copyContainer(await connectEngine({ env: process.env }), runner.container, member, to);
-  return copyMember(member, to, (folder) =>
-    Promise.resolve(Readable.from(tarOnHost(runner.host, folder, signal), { objectMode: false })),
-  );
+  const runScript = async (script: string): Promise<ChildProcess> =>
+    runner.kind === 'stateful-pod'
+      ? runInPod(runner.etcd.where, await filesContainer(runner.etcd), 'sh', '-c', script)
+      : runOnHost(runner.host, `sh -c ${quoted(script)}`);
+  return copyMember(member, to, async (folder) => {
+    const tar = await runScript(tarScript(folder));
+    return Readable.from(archiveFrom(tar, `${folder} of ${member.name}`, signal), {
+      objectMode: false,
+    });
+  });
 }
 
 /** Empty for a missing folder. Status 1 of `tar` says that a file grew meanwhile; other failures end the stream. */
-async function* tarOnHost(host: string, folder: string, signal: AbortSignal | undefined) {
-  const script = `[ -e ${quoted(folder)} ] || exit 0; cd ${quoted(folder)} || exit 2
+const tarScript = (
+  folder: string,
+): string => `[ -e ${quoted(folder)} ] || exit 0; cd ${quoted(folder)} || exit 2
 tar -chf - --exclude='*.tmp' --exclude='*.snap.db' . || [ $? = 1 ]`;
-  const child = runOnHost(host, `sh -c ${quoted(script)}`);
+
+async function* archiveFrom(child: ChildProcess, folder: string, signal: AbortSignal | undefined) {
   const { stdout, stderr } = child;
-  if (!stdout || !stderr) throw new Error('ssh has no pipes');
+  if (!stdout || !stderr) throw new Error(`${child.spawnfile} has no pipes`);
   const ended = Promise.all([text(stderr), once(child, 'close')]);
   try {
     yield* signal ? addAbortSignal(signal, stdout) : stdout;
     const [said, [status]] = await ended;
     if (status !== 0)
       throw new DrillError(
-        `\`tar\` failed in ${folder} on ${host}: ${said.trim().split('\n')[0]}. If the disk is failing, copy it with \`ddrescue\`.`,
+        `\`tar\` failed in ${folder}: ${said.trim().split('\n')[0]}. If the disk is failing, copy it with \`ddrescue\`.`,
       );
   } finally {
     child.kill();

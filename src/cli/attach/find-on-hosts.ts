@@ -24,6 +24,8 @@ import { type AccessFlags, readEndpoints } from '../access.ts';
 export interface Found {
   readonly places: readonly Place[];
   readonly tls?: ClusterFile['tls'];
+  /** In pods: the user that was named. Without one, their Secrets tell. */
+  readonly user?: string | undefined;
 }
 
 interface OnHost {

@@ -24,8 +24,8 @@ export function outageLines(
   const unread = silent.find(({ machine }) => machine.unseen)?.machine.unseen;
   if (unread !== undefined && listed.length > 0 && absent.length === 0)
     throw new DrillError(unread);
-  const rows = places.map(({ target: { address }, host, container }) => {
-    const where = host ?? `container ${container}`;
+  const rows = places.map(({ target: { address }, host, container, pod }) => {
+    const where = host ?? (pod ? `pod ${pod.name}` : `container ${container}`);
     const [self] = alone.find(({ target }) => target.address === address)?.listed ?? [];
     if (self) return [self.name, address, 'alone', where];
     const status = answers.find(({ target }) => target.address === address)?.status;

@@ -40,7 +40,9 @@ const removalMs = 10_000;
  * if this process dies, it is reverted within 10 s.
  */
 export async function injectByHand(settled: SettledFault): Promise<ExitCode> {
-  const members = isClusterFile(settled.on) ? await membersIn(settled.on) : undefined;
+  const members = isClusterFile(settled.on)
+    ? await membersIn(settled.on, settled.guest['allow-stop'])
+    : undefined;
   if (members) {
     if (settled.dryRun)
       throw new DrillError(

@@ -1,4 +1,5 @@
 import { readClusterFile } from '../../cluster/external/cluster-file.ts';
+import { machineName } from '../../cluster/external/identify-members.ts';
 import { describeExternal } from '../../cluster/external/limits.ts';
 import { faultsOnAttached } from '../../cluster/external/list-faults.ts';
 import { type RegisteredFault, registeredFaults } from '../../cluster/leases/revert-faults.ts';
@@ -44,7 +45,7 @@ async function activeFaults(name: string): Promise<RegisteredFault[]> {
   const connect = () => connectEngine({ env: process.env });
   if (isClusterFile(name)) {
     const places = await readClusterFile(name, process.env);
-    for (const { target } of places.filter(({ host, container }) => !host && !container))
+    for (const { target } of places.filter((place) => !machineName(place)))
       warnings.write(`drill: Not checked: of ${target.address}, only the client port is known.\n`);
     return faultsOnAttached(places, connect);
   }

@@ -89,7 +89,7 @@ async function engineFindings({ cluster, stages }: Plan): Promise<Precondition[]
 
 async function findingsOnRunning(plan: Plan, cluster: string): Promise<Precondition[]> {
   try {
-    const members = await membersIn(cluster);
+    const members = await membersIn(cluster, plan.allowStop);
     const login = loginOf({ on: cluster }, process.env);
     return [
       ...(await backupFindings(plan, cluster, members)),

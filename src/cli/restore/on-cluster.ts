@@ -36,7 +36,7 @@ export async function restoreOnCluster(flags: RestoreFlags): Promise<number | vo
   };
   await using opened = new AsyncDisposableStack();
   // Only the backup tells whether drill must know the hosts: with k3s it need not.
-  const found = await openCluster(flags.on, opened).catch((error: unknown) => {
+  const found = await openCluster(flags, opened).catch((error: unknown) => {
     if (error instanceof DrillError) return error;
     throw error;
   });

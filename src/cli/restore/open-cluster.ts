@@ -11,18 +11,18 @@ import type { GivenFlags } from './restore-flags.ts';
 
 /** Looks at the cluster of `--on`. */
 export async function openCluster(
-  file: string | undefined,
+  { on: file, 'operator-paused': isOperatorPaused }: GivenFlags,
   opened: AsyncDisposableStack,
 ): Promise<Survey> {
   if (file === undefined)
     throw new DrillError(
       'Name the cluster with `--on FILE`: `drill attach --save FILE` writes it, also while members are down. If drill cannot reach the hosts, use `--script`, or `--member` on each host.',
     );
-  return surveyCluster(
-    await readClusterFile(file, process.env),
+  return surveyCluster(await readClusterFile(file, process.env), {
     opened,
-    printSteps(process.stderr),
-  );
+    announce: printSteps(process.stderr),
+    isOperatorPaused,
+  });
 }
 
 const savedIn = 'before-restore';

@@ -7,6 +7,11 @@ export const skipHashCheck = flag.switch(
   'Accept a raw copy of member/snap/db, if nothing else is left',
 );
 
+/** Of every repair. */
+export const operatorPaused = flag.switch(
+  'Confirm that the operator which owns the pods is paused',
+);
+
 export const restoreFlags = {
   file: flag.argument('FILE|FOLDER', 'The backup, a folder for its newest one, or - for a pipe'),
   on: { ...on, help: 'Restore the cluster in this file of `drill attach --save`' },
@@ -45,6 +50,7 @@ export const restoreFlags = {
   'old-cluster-stopped': flag.switch(
     'Confirm that the old cluster is stopped, where drill cannot check it',
   ),
+  'operator-paused': operatorPaused,
   'new-addresses': flag.switch('Allow members that differ from those in the backup'),
   token: {
     kind: 'text',

@@ -26,7 +26,7 @@ export async function undoRestore(
   flags: GivenFlags & { readonly on: string },
 ): Promise<number | void> {
   await using opened = new AsyncDisposableStack();
-  const survey = await openCluster(flags.on, opened);
+  const survey = await openCluster(flags, opened);
   requireReach(survey, flags['old-cluster-stopped']);
   const [plan] = plansIn(survey);
   if (plan === undefined)

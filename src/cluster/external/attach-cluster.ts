@@ -22,6 +22,7 @@ import { rememberState } from './compare-state.ts';
 import { guarded } from './guard-faults.ts';
 import { isOutOfReach } from './limits.ts';
 import { lockCluster } from './lock-cluster.ts';
+import { attachPod } from './pods/attach-pod.ts';
 import { quorumGuard } from './quorum-guard.ts';
 import type { SidecarEngine } from './sidecar-engine.ts';
 import type { SurveyedMember } from './survey.ts';
@@ -44,8 +45,9 @@ export async function attachCluster(attachment: Attachment): Promise<Cluster> {
   const starts = trackStarts((): Member[] => voting, quorum, attachment);
   const shared = { ...attachment, quorum, starts };
   const attach = (found: SurveyedMember): Promise<Member> => {
-    const { host, container, lacks } = found;
+    const { host, container, pod, lacks } = found;
     if (isOutOfReach(lacks)) return attachEndpoint(found, attachment);
+    if (pod !== undefined) return attachPod(found, pod, shared);
     if (host !== undefined) return attachHost(found, host, shared);
     if (container === undefined || containers === undefined)
       return attachEndpoint(found, attachment);

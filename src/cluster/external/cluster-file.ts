@@ -2,7 +2,7 @@ import { dirname, resolve } from 'node:path';
 import { parse } from 'yaml';
 import { z } from 'zod';
 import { fromHome } from '../../docker/home-folder.ts';
-import type { EtcdTarget } from '../../etcd/client.ts';
+import type { Access, EtcdTarget } from '../../etcd/client.ts';
 import type { Tls } from '../../etcd/connection.ts';
 import { endpointOf, endpointPattern } from '../../etcd/endpoint.ts';
 import { requireUsableTls } from '../../etcd/require-usable-tls.ts';
@@ -11,14 +11,27 @@ import { DrillError, explained } from '../../lib/errors.ts';
 import { readBytes, readText } from '../../lib/read-text.ts';
 import { describeIssue } from '../../lib/schema-issue.ts';
 import type { Place } from './identify-members.ts';
+import { targetsOfPods } from './pods/pod-target.ts';
 import { hostPattern, openHostShell } from './ssh.ts';
 import { locateContainer } from './target-now.ts';
 
 const file = z.string().min(1);
 const host = z.string().regex(hostPattern, 'expected ssh://user@host, or a name that `ssh` knows');
 
+/** Of an object of Kubernetes. */
+export const objectName = /^[a-z\d](?:[a-z\d.-]*[a-z\d])?$/;
+const name = z.string().regex(objectName, 'expected lower-case letters, digits and `-`');
+
+const kubernetes = z.strictObject({
+  context: file.optional().describe('The context of the kubeconfig; default: the current one'),
+  namespace: name.describe('The namespace of the pods'),
+  secret: name.optional().describe('A Secret with `tls.crt` and `tls.key`, or with `password`'),
+  toolbox: file.optional().describe('The image of ephemeral containers'),
+});
+
 /** A cluster that drill did not start, as `drill attach --save` writes it. */
 export const clusterFile = z.strictObject({
+  kubernetes: kubernetes.optional().describe('Where the members are, if they run in pods'),
   members: z
     .array(
       z
@@ -32,10 +45,11 @@ export const clusterFile = z.strictObject({
             ),
           container: file.optional().describe('The Docker container that runs the member'),
           host: host.optional().describe('The host that runs the member, for the system’s `ssh`'),
+          pod: name.optional().describe('The pod that runs the member'),
         })
         .refine(
-          ({ endpoint, container }) => (endpoint ?? container) !== undefined,
-          'expected an `endpoint` or a `container`',
+          ({ endpoint, container, pod }) => (endpoint ?? container ?? pod) !== undefined,
+          'expected an `endpoint`, a `container` or a `pod`',
         ),
     )
     .min(1)
@@ -59,13 +73,19 @@ export type ClusterFile = z.infer<typeof clusterFile>;
 
 /** Reads a cluster file: where the members are, and how to log in. */
 export async function readClusterFile(path: string, env: NodeJS.ProcessEnv): Promise<Place[]> {
-  const { members, tls, user } = parseClusterFile(path);
+  const { members, tls, user, kubernetes: namespace } = parseClusterFile(path);
   const access = tls && (await readTlsOfAny(tls, members, path));
   const password = env['DRILL_PASSWORD'];
   if (user !== undefined && !password)
     throw new DrillError(`${path} names the user ${user}: set DRILL_PASSWORD to the password.`);
   const credentials = user !== undefined && { user, password: () => password ?? '' };
-  const places = members.map(async ({ endpoint, ...where }): Promise<Place> => {
+  const pods = members.flatMap(({ pod }) => pod ?? []);
+  if (namespace)
+    return placesOfPods(namespace, pods, {
+      ...(access && { tls: access }),
+      ...(credentials && { credentials }),
+    });
+  const places = members.map(async ({ endpoint, pod: _, ...where }): Promise<Place> => {
     const { scheme, address } =
       endpoint === undefined
         ? await locateContainer(where.container ?? '')
@@ -79,6 +99,16 @@ export async function readClusterFile(path: string, env: NodeJS.ProcessEnv): Pro
     return { target, ...where, ...(endpoint === undefined && { isMoving: true }) };
   });
   return Promise.all(places);
+}
+
+export async function placesOfPods(
+  namespace: NonNullable<ClusterFile['kubernetes']>,
+  names: readonly string[],
+  given: Access,
+): Promise<Place[]> {
+  const pods = names.map((each) => ({ ...namespace, name: each }));
+  const targets = await targetsOfPods(pods, given);
+  return targets.map((target, index) => ({ target, pod: pods[index] }));
 }
 
 /** If the host with the certificates is down, as in an outage, others usually have theirs at the same paths. */
@@ -106,7 +136,7 @@ export function parseClusterFile(path: string): ClusterFile {
   );
   if (input === null) throw new DrillError(`${path} is empty. ${howToWrite}`);
   const parsed = clusterFile.safeParse(input);
-  if (parsed.success) return parsed.data;
+  if (parsed.success) return requireOneKind(parsed.data, path);
   const { issues } = parsed.error;
   // A misspelt field is also a missing one.
   const issue = issues.find(({ code }) => code === 'unrecognized_keys') ?? issues[0];
@@ -114,9 +144,20 @@ export function parseClusterFile(path: string): ClusterFile {
   const fieldsAt = (at: readonly PropertyKey[]): string[] => {
     const { members, tls } = clusterFile.shape;
     if (at[0] === 'members') return Object.keys(members.element.shape);
+    if (at[0] === 'kubernetes') return Object.keys(kubernetes.shape);
     return Object.keys(at[0] === 'tls' ? tls.unwrap().shape : clusterFile.shape);
   };
   throw new DrillError(`${path}: ${describeIssue(issue, 'cluster', fieldsAt, input)}.`);
+}
+
+function requireOneKind(content: ClusterFile, path: string): ClusterFile {
+  const inPods = content.kubernetes !== undefined;
+  const isFit = ({ pod, ...other }: ClusterFile['members'][number]): boolean =>
+    inPods ? Object.keys(other).length === 0 : pod === undefined;
+  if (content.members.every(isFit)) return content;
+  throw new DrillError(
+    `${path}: with the field \`kubernetes\`, every member has only a \`pod\`, and without it none has. ${howToWrite}`,
+  );
 }
 
 type Files = NonNullable<ClusterFile['tls']>;
@@ -125,11 +166,11 @@ type Files = NonNullable<ClusterFile['tls']>;
 export async function readTls({ host: holder, ...files }: Files, from = '.'): Promise<Tls> {
   await using shell = holder === undefined ? undefined : await openHostShell(holder);
   const contents = await Promise.all(
-    Object.entries(files).map(async ([name, path = '']): Promise<[string, Buffer]> => {
-      if (shell) return [name, Buffer.from(await shell.must(`cat ${quoted(path)}`))];
+    Object.entries(files).map(async ([part, path = '']): Promise<[string, Buffer]> => {
+      if (shell) return [part, Buffer.from(await shell.must(`cat ${quoted(path)}`))];
       const local = resolve(dirname(from), fromHome(path));
       return [
-        name,
+        part,
         explained(
           () => readBytes(local),
           (reason) => `Cannot read ${local}: ${reason}.`,

@@ -1,5 +1,6 @@
 import { extname } from 'node:path';
 import { patientMs } from '../../etcd/admin.ts';
+import { allSettled } from '../../lib/all-settled.ts';
 import { DrillError, messageOf } from '../../lib/errors.ts';
 import { retryWithin } from '../../lib/wait.ts';
 import type { Cluster } from '../cluster.ts';
@@ -26,6 +27,9 @@ export function guarded(
         fault.targets.some(({ name }) => name === member.name),
       );
       requirePossible(fault, struck);
+      // Network faults also look at the members that they spare.
+      if (fault.external?.includes('address'))
+        await allSettled(cluster.members.map(async (member) => member.openShell?.()));
       // An earlier fault may have left an election under way.
       const waitMs = isFirst || injected.size > 0 ? 0 : recoversWithinMs;
       await requireHealthy(cluster.members, waitMs, injected);

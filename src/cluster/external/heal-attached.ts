@@ -6,8 +6,9 @@ import { confined } from '../started/confined.ts';
 import { removeRun } from '../started/remove-run.ts';
 import { guestRuns } from './guest-runs.ts';
 import { endHostLease } from './host-lease.ts';
-import type { Place } from './identify-members.ts';
+import { machineName, type Place } from './identify-members.ts';
 import { borrowsNetwork, clearNetwork } from './kept-network.ts';
+import { healPod } from './pods/heal-pod.ts';
 import { sidecarImage } from './sidecar-engine.ts';
 import { openHostShell } from './ssh.ts';
 import { removeMarks, wasStoppedByDrill } from './stop-marks.ts';
@@ -23,7 +24,7 @@ export async function healAttached(
   const failed = new Set<Place>();
   const noteFailure = (place: Place) => (error: unknown) => {
     failed.add(place);
-    return `${place.host ?? place.container}: ${messageOf(error)}`;
+    return `${machineName(place)}: ${messageOf(error)}`;
   };
   const done = await Promise.all(
     places.map((place) => healMember(place, engine).catch(noteFailure(place))),
@@ -48,9 +49,10 @@ export async function healAttached(
 }
 
 async function healMember(
-  { host, container, target }: Place,
+  { host, container, pod, target }: Place,
   engine: () => Promise<Engine>,
 ): Promise<string> {
+  if (pod !== undefined) return healPod(pod);
   if (host !== undefined) {
     await using shell = await openHostShell(host);
     await endHostLease(shell);

@@ -41,13 +41,7 @@ else setsid sh ${file} >/dev/null 2>&1 & fi`);
 
 /** Reverts what is left, and removes every trace of drill. Otherwise the host goes on trying. */
 export async function endHostLease(session: Session): Promise<void> {
-  const { stdout, stderr } = await session.run(revertNow(), revertWithinMs);
-  const left = stdout.split('\n').flatMap((line) => /^on \S+ (.*)/.exec(line)?.[1] ?? []);
-  const why = stderr.trim() && `: ${stderr.trim()}`;
-  if (left.length > 0)
-    throw new DrillError(
-      `could not revert "${left.join('", "')}"${why}. The host tries again every second`,
-    );
+  await revertAll(session);
   await session.must(
     `if [ -d /run/systemd/system ]; then systemctl stop ${unit} 2>/dev/null
 else pkill -f '^sh ${file}$'; while pgrep -f '^sh ${file}$' >/dev/null; do sleep 0.1; done; fi
@@ -55,4 +49,15 @@ rm -rf /run/drill
 ${startLeftPods}`,
     revertWithinMs,
   );
+}
+
+/** Runs every undo on a machine, and throws if one fails. */
+export async function revertAll(session: Session): Promise<void> {
+  const { stdout, stderr } = await session.run(revertNow(), revertWithinMs);
+  const left = stdout.split('\n').flatMap((line) => /^on \S+ (.*)/.exec(line)?.[1] ?? []);
+  const why = stderr.trim() && `: ${stderr.trim()}`;
+  if (left.length > 0)
+    throw new DrillError(
+      `could not revert "${left.join('", "')}"${why}. The host tries again every second`,
+    );
 }

@@ -10,16 +10,22 @@ import {
 import { findStale, ifStale, looksStale } from '../../etcd/stale-entries.ts';
 import { DrillError } from '../../lib/errors.ts';
 import { lockHolder } from './lock-cluster.ts';
+import type { PodName } from './pods/api.ts';
 
-/** Where a member may be: its client port and, if known, the container or the host that runs it. */
+/** Where a member may be: its client port and, if known, the container, host or pod that runs it. */
 export interface Place {
   readonly target: EtcdTarget;
   readonly container?: string | undefined;
   /** For `ssh`. */
   readonly host?: string | undefined;
+  readonly pod?: PodName | undefined;
   /** Docker chooses its address at every start, so a cluster file has none. */
   readonly isMoving?: boolean;
 }
+
+/** The name of what runs a member; undefined if only its client port is known. */
+export const machineName = ({ host, container, pod }: Place): string | undefined =>
+  host ?? container ?? pod?.name;
 
 /** A member of a cluster that drill did not start. */
 export interface IdentifiedMember extends Place, FoundMember {
@@ -37,7 +43,7 @@ export async function identifyMembers(places: readonly Place[]): Promise<Identif
   const { members, listed } = cluster;
   // The cluster does not need its learners.
   const missing = cluster.missing.filter(({ info }) => !info.isLearner);
-  const hasMachines = places.some(({ container, host }) => (container ?? host) !== undefined);
+  const hasMachines = places.some(machineName);
   if (hasMachines) requireOneEach(places, cluster);
   const silent = missing.flatMap((each) => each.silence ?? []);
   if (silent.length > 0) {

@@ -25,7 +25,10 @@ type HostProgram = (typeof hostPrograms)[number];
  * - `name`: no other process of the same name;
  * - `disk`: a file system that only etcd uses;
  * - `stop`: a way to stop it until drill starts it again;
- * - `start`: a way to start it at once after it has exited by itself.
+ * - `start`: a way to start it at once after it has exited by itself;
+ * - `clients`: clients of drill that come through its network;
+ * - `deletion`, `eviction`, `hold`: the right to do that to its pod, or to keep its etcd down. Only pods may lack these;
+ * - `together`: a pod that returns even if others are ended with it.
  */
 export type Need =
   | HostProgram
@@ -35,7 +38,12 @@ export type Need =
   | 'name'
   | 'disk'
   | 'stop'
-  | 'start';
+  | 'start'
+  | 'clients'
+  | 'deletion'
+  | 'eviction'
+  | 'hold'
+  | 'together';
 
 /** A fault as far as it matters here; without `external` it needs a cluster that drill starts. */
 export interface NamedFault {

@@ -4,6 +4,7 @@ import { listUndos } from '../leases/undo-scripts.ts';
 import { guestRuns } from './guest-runs.ts';
 import { standbyUndo } from './host-lease.ts';
 import type { Place } from './identify-members.ts';
+import { faultsInPod } from './pods/heal-pod.ts';
 import { openHostShell } from './ssh.ts';
 
 /** The active faults on the members of a cluster that drill did not start, whichever run injected them. */
@@ -18,7 +19,9 @@ export async function faultsOnAttached(
       return faultsOnHost(await shell.must(listUndos));
     }),
   );
-  if (places.every(({ container }) => container === undefined)) return onHosts.flat();
+  const inPods = await Promise.all(places.flatMap(({ pod }) => (pod ? faultsInPod(pod) : [])));
+  if (places.every(({ container }) => container === undefined))
+    return [...onHosts, ...inPods].flat();
   const connected = await engine();
   const runs = await guestRuns(connected, places);
   const inContainers = await Promise.all(runs.map((run) => registeredFaults(connected, run)));

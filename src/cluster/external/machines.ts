@@ -14,7 +14,9 @@ import { editedIdentity, readHostEtcd } from './host-etcd.ts';
 import type { HostEtcd } from './host-process.ts';
 import { isK3s } from './host-service.ts';
 import { urlFlags } from '../../diagnosis/read-command-line.ts';
-import type { Place } from './identify-members.ts';
+import { machineName, type Place } from './identify-members.ts';
+import { machineOfPod } from './pods/pod-machine.ts';
+import { readEtcdPod } from './pods/read-pod.ts';
 import { readRancher } from './rancher.ts';
 import { invocationOf, readInvocation, unlessBroken } from './read-invocation.ts';
 import { readStartFiles } from './read-process.ts';
@@ -87,10 +89,12 @@ export async function machinesIn(
   const places = file === undefined ? [] : await readClusterFile(file, env);
   return async (address, info) => {
     const place = places.find(({ target }) => target.address === address);
-    const isNamed = places.some(({ host, container }) => host ?? container);
+    const isNamed = places.some(machineName);
     const found = place && (await machineOf(place, info));
     if (found === undefined) return isNamed ? 'unread' : undefined;
     const { invocation, ...machine } = found;
+    // That it would lose its data matters more than settings that may be incomplete.
+    if (place?.pod && invocation.isGuess && !machine.lost) return 'scripted';
     onSettings?.(info.id, invocation);
     return machine;
   };
@@ -98,9 +102,13 @@ export async function machinesIn(
 
 /** Undefined if only the endpoint of the member is known, or if its settings cannot be read. */
 export async function machineOf(
-  { host, container, target }: Place,
+  { host, container, pod, target }: Place,
   info: MemberInfo,
 ): Promise<OpenMachine | undefined> {
+  if (pod !== undefined) {
+    const etcd = await readEtcdPod(pod);
+    return { invocation: etcd.invocation, ...factsOf(etcd.invocation), ...machineOfPod(etcd) };
+  }
   if (host !== undefined) return onHost(host, info, target);
   if (container === undefined) return undefined;
   const engine = await connectEngine({ env: process.env });

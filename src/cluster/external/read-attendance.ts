@@ -12,7 +12,8 @@ import { DrillError, messageOf } from '../../lib/errors.ts';
 import { describeMember, NotInstalled } from './describe/describe-member.ts';
 import { runsAs } from './describe/description.ts';
 import { readEnd } from './describe/read-end.ts';
-import type { Place } from './identify-members.ts';
+import { machineName, type Place } from './identify-members.ts';
+import { requireForward } from './pods/require-forward.ts';
 import { openHostShell } from './ssh.ts';
 
 /** Which members of a cluster file answer, and what has happened to the others. Empty without hosts or containers. */
@@ -30,8 +31,7 @@ export interface Attendee extends Answer {
 }
 
 export async function readAttendance(places: readonly Place[]): Promise<Attendance> {
-  if (places.every(({ host, container }) => (host ?? container) === undefined))
-    return { answers: [], alone: [], silent: [] };
+  if (!places.some(machineName)) return { answers: [], alone: [], silent: [] };
   const read = await Promise.all(
     places.map(async (place) => {
       const asked = await askStatus(place.target);
@@ -100,9 +100,10 @@ function isAlone(
 const noReply = /no (?:connection|answer) within|ECONN|ENOTFOUND|EAI_AGAIN/;
 
 async function readSilent(place: Place, silence: Silence): Promise<SilentMember | undefined> {
-  const { host, container, target } = place;
-  const where = host ?? container;
+  const { target } = place;
+  const where = machineName(place);
   if (where === undefined) return undefined;
+  if (place.pod) await requireForward(place.pod, target.address);
   const error = messageOf(silence.error);
   const seen = {
     address: target.address,

@@ -3,7 +3,8 @@ import { promisify } from 'node:util';
 import type { Logger } from 'pino';
 import { quoted } from '../../lib/advice.ts';
 import { DrillError } from '../../lib/errors.ts';
-import { type Session, openShell } from '../session.ts';
+import type { Session } from '../session.ts';
+import { openChildShell } from './child-shell.ts';
 
 /** What `ssh` takes: `etcd-1`, `root@etcd-1`, `ssh://root@etcd-1:2222`, or a name in its configuration. */
 export const hostPattern = /^(ssh:\/\/)?([\w.-]+@)?(\w[\w.-]*|\[[\da-fA-F:]+\])(:\d+)?$/;
@@ -38,37 +39,14 @@ export async function addressOfHost(host: string): Promise<string> {
 export class Unreachable extends DrillError {}
 
 /** Opens a shell of root on a host. */
-export async function openHostShell(host: string, log?: Logger): Promise<Session> {
+export function openHostShell(host: string, log?: Logger): Promise<Session> {
   const child = runOnHost(host, 'sh');
-  const { stdin, stdout, stderr } = child;
-  if (!stdin || !stdout || !stderr) throw new Error('ssh has no pipes');
-  let said = '';
-  stderr.on('data', (chunk: Buffer) => {
-    // What comes before the end marker of a command is not about the connection.
-    said = `${said}${chunk.toString()}`.replace(/^.*\p{Cc}\d+ 0\n/su, '').slice(-2000);
-  });
-  stdin.on('error', () => undefined); // told by the end of ssh
-  const ended = new Promise<Error>((resolve) => {
-    child.once('error', ({ message }) =>
-      resolve(new Unreachable(`Cannot start ssh: ${message}. Install an SSH client.`)),
-    );
-    child.once('close', () => resolve(refused(host, said)));
-  });
   // sudo may keep the PATH of a user, without `iptables` and `tc`. ssh may pass on a locale in which 0.5 is no number.
-  stdin.write('export PATH="$PATH:/usr/local/sbin:/usr/sbin:/sbin" LC_ALL=C\n');
-  return openShell(
-    {
-      write: (text) => void stdin.write(text),
-      connect: (output, errors) => {
-        stdout.pipe(output, { end: false });
-        stderr.pipe(errors, { end: false });
-      },
-      ended,
-      end: () => void stdin.end(),
-    },
-    host,
-    log,
-  );
+  child.stdin?.write('export PATH="$PATH:/usr/local/sbin:/usr/sbin:/sbin" LC_ALL=C\n');
+  return openChildShell(child, host, log, {
+    unstarted: (reason) => new Unreachable(`Cannot start ssh: ${reason}. Install an SSH client.`),
+    ended: (said) => refused(host, said),
+  });
 }
 
 const remedies: readonly [said: RegExp, remedy: (host: string, reason: string) => string][] = [

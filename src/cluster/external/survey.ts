@@ -15,7 +15,7 @@ import { namesEtcd } from './etcd-settings.ts';
 import { remarksOn } from './data-files.ts';
 import { readHostEtcd } from './host-etcd.ts';
 import { isK3s, serviceOf } from './host-service.ts';
-import type { IdentifiedMember } from './identify-members.ts';
+import { type IdentifiedMember, machineName } from './identify-members.ts';
 import {
   type ContainerNetwork,
   isOutOfReach,
@@ -30,6 +30,8 @@ import {
 } from './limits.ts';
 import { findHostDisk, findOwnDisk } from './own-disk.ts';
 import { type PeerTraffic, peerTrafficOf, peerUrlOf, whyMissPeers } from './peer-address.ts';
+import type { Right } from './pods/rights.ts';
+import { surveyPod } from './pods/survey-pod.ts';
 import { invocationOf, readInvocation } from './read-invocation.ts';
 import { readStartFiles } from './read-process.ts';
 import { sidecarImage } from './sidecar-engine.ts';
@@ -47,6 +49,8 @@ export interface SurveyedMember extends IdentifiedMember {
   readonly isEdited?: boolean;
   readonly traffic?: PeerTraffic;
   readonly network?: ContainerNetwork;
+  /** Of a member in a pod. */
+  readonly missingRights?: readonly Right[];
   /** What people must know before they break it. */
   readonly notice?: string;
   /** What drill could not find out. */
@@ -111,20 +115,17 @@ async function surveyMember(
   members: readonly IdentifiedMember[],
   announce: Announce,
 ): Promise<SurveyedMember> {
-  const { host, container, info, listed } = member;
+  const { host, info, listed } = member;
   const isShared = members.filter((other) => other.host === host).length > 1;
   if (host !== undefined && isShared) {
     const lacks = { access: `${host} runs more than one member` };
     return { ...member, runsAs: host, lacks };
   }
-  if (host === undefined && container === undefined) {
+  if (machineName(member) === undefined) {
     const lacks = { access: 'drill knows only its client port' };
     return { ...member, runsAs: 'client port only', lacks };
   }
-  const surveyed =
-    host === undefined
-      ? await surveyContainer(container ?? '', member, members, announce)
-      : await surveyHost(member, host);
+  const surveyed = await surveyMachine(member, members, announce);
   const lacks = {
     ...surveyed.lacks,
     ...lacksOfAddress(info, listed),
@@ -135,6 +136,17 @@ async function surveyMember(
 }
 
 type Survey = Omit<SurveyedMember, keyof IdentifiedMember>;
+
+function surveyMachine(
+  member: IdentifiedMember,
+  members: readonly IdentifiedMember[],
+  announce: Announce,
+): Promise<Survey> {
+  const { host, container = '', pod } = member;
+  if (pod !== undefined) return surveyPod(pod);
+  if (host !== undefined) return surveyHost(member, host);
+  return surveyContainer(container, member, members, announce);
+}
 
 const editedFile = (name: string): string =>
   `The configuration file of ${name} seems to have changed since its start. drill judges by the timeouts in that file, and a restart applies it. Check that it is as intended.`;

@@ -15,7 +15,7 @@ export const dataFiles = defineRule({
         members.filter(({ machine }) => machine.value.hidesFiles),
         'hidden-files',
         (names) =>
-          `the files of ${names}, which drill does not see in k3s, in an image without a shell, or in folders that are closed to it`,
+          `the files of ${names}, which drill does not see in k3s, in pods, in an image without a shell, or in folders that are closed to it`,
       ),
       ...editedUnits(state),
     ],

@@ -103,6 +103,8 @@ export const memberState = z.object({
   id: z.string(),
   /** Where clients reach it, as `etcdctl --endpoints` takes it. */
   endpoint: z.string(),
+  /** If only pods reach it: the words before and after a command of `etcdctl`. */
+  inPod: z.object({ exec: texts, login: texts }).optional(),
   isLearner: z.boolean(),
   /** The member list calls this learner a voter. */
   isForgotten: z.boolean().optional(),

@@ -32,13 +32,15 @@ interface CutOptions {
 
 type CutFault = Omit<HealableFault, 'name' | 'undo'>;
 
+const external = ['address', 'network', 'iptables', 'perl', 'ss'] as const;
+
 /** Drops packets where they arrive, so that both directions can be cut and verified separately. */
 export const partition = defineFault({
   name: 'partition',
   summary: 'Drop packets between members, or between members and their clients.',
   undo: 'leased',
   needs: 'a container with NET_ADMIN',
-  external: ['address', 'network', 'iptables', 'perl', 'ss'],
+  external,
   on: 'links',
   parameters: {
     shape: choice(
@@ -84,10 +86,7 @@ export const partition = defineFault({
 export const partitionAlong = (
   shape: CutShape<FaultTarget>,
   options: CutOptions = {},
-): HealableFault => {
-  const { external } = partition.kind;
-  return { name: 'partition', undo: 'leased', external, ...cutLinks(shape, options) };
-};
+): HealableFault => ({ name: 'partition', undo: 'leased', external, ...cutLinks(shape, options) });
 
 function cutLinks(
   { title, effect = 'links between members were cut', direction, links }: CutShape<FaultTarget>,
@@ -118,6 +117,7 @@ function cutClients(
   return {
     title: `Cut off ${nameList(members)} from clients`,
     effect: happenedTo(members, `cut off from ${members.length === 1 ? 'its' : 'their'} clients`),
+    external: [...external, 'clients'],
     targets: members,
     parameters: { scope: 'client', direction, heal },
     scope: 'client',

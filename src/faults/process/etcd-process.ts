@@ -11,6 +11,7 @@ export interface EtcdProcess {
 /** Asks the kernel, not Docker, for a member's etcd process. A zombie counts as gone. */
 export async function readProcess(target: FaultTarget): Promise<EtcdProcess> {
   if ((await target.isUp?.()) === false) return { state: 'gone' };
+  if (target.hasNoShell) return { state: 'running', pid: 1 };
   const printed = await target.session.must(
     `ps -C ${quoted(target.processName ?? 'etcd')} -o pid=,stat= || [ $? -eq 1 ]`,
   );

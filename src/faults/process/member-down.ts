@@ -18,10 +18,11 @@ interface Action {
 /** The command that does this to a member. */
 export const byHandWith =
   (verb: 'start' | 'stop' | 'kill') =>
-  (member: Member): string =>
-    member.scripts
-      ? byHand(member, member.scripts[verb])
-      : `docker ${verb} ${member.etcdContainer}`;
+  (member: Member): string => {
+    const { scripts, host, etcdContainer } = member;
+    if (scripts === undefined) return `docker ${verb} ${etcdContainer}`;
+    return host === undefined ? scripts[verb] : byHand(member, scripts[verb]);
+  };
 
 const startAgain: Action = {
   run: async (member) => {

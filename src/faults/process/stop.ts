@@ -7,7 +7,7 @@ export const stop = defineFault({
   name: 'stop',
   summary: 'Stop members with SIGTERM.',
   undo: 'repaired',
-  external: ['stop'],
+  external: ['stop', 'hold'],
   on: 'members',
   parameters: {},
   create: (members) => ({

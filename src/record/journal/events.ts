@@ -235,11 +235,11 @@ export const journalEvent = z.discriminatedUnion('type', [
   z.object({ type: z.literal('fault.left'), ...fault }),
   /** The sidecar reverted the fault by itself while drill was still running. */
   z.object({ type: z.literal('fault.lease-expired'), ...fault }),
-  /** drill or the Docker host stalled until `t`. Figures measured during a stall are unreliable. */
+  /** drill, the Docker host or the way to pods stalled until `t`. Figures measured during a stall are unreliable. */
   z.object({
     type: z.literal('stall'),
     ...at,
-    where: z.enum(['drill', 'Docker host']),
+    where: z.enum(['drill', 'Docker host', 'Kubernetes']),
     /** Its etcd waited for a processor. */
     member: member.optional(),
     lastedMs: z.number(),

@@ -10,16 +10,26 @@ import { type Shell, sshShell } from '../shell.ts';
 import { containerHost } from './container.ts';
 import type { Host } from './host.ts';
 import { kubeadmHost } from './kubeadm.ts';
+import { statefulPodHost } from './stateful-pod.ts';
 import { systemdHost } from './systemd.ts';
 
-/** Finds out how the member at a place of a cluster file runs. Connections are added to `opened`. Changes nothing. */
+export interface Opening {
+  /** Gets the connections. */
+  readonly opened: AsyncDisposableStack;
+  readonly announce: Announce;
+  /** The user says that no operator of Kubernetes acts on the members. */
+  readonly isOperatorPaused: boolean;
+}
+
+/** Finds out how the member at a place of a cluster file runs. Changes nothing. */
 export async function openHost(
   place: Place,
-  opened: AsyncDisposableStack,
-  announce: Announce,
+  { opened, announce, isOperatorPaused }: Opening,
 ): Promise<Host> {
   if (place.host === undefined) {
     const member = await describeMember(place);
+    if (member.runner.kind === 'stateful-pod')
+      return statefulPodHost(member, member.runner, isOperatorPaused);
     if (member.runner.kind !== 'container')
       throw new Error('A member without a host is no container');
     return inContainer(member, member.runner, announce);
@@ -30,7 +40,7 @@ export async function openHost(
 
 export function onHost(member: MemberDescription, shell: Shell): Host {
   const { runner } = member;
-  if (runner.kind === 'container') throw new Error('A container is not reached by a shell');
+  if (!('host' in runner)) throw new Error(`${member.name} is not reached by the shell of a host`);
   return runner.kind === 'unit'
     ? systemdHost(member, runner, shell)
     : kubeadmHost(member, runner, shell);

@@ -35,16 +35,19 @@ export const answering = (
     );
     return undefined;
   },
-  script: [
-    'new=$(entry)',
-    `for _ in $(seq ${withinMs / 5000}); do`,
-    ...(check ? [check.shell.print(check)] : []),
-    // A learner issues no token.
-    `  said=$(at ${endpoint} endpoint status 2>&1 | grep -E "\${new%%,*}, |user name is empty|not supported for learner") && break`,
-    '  sleep 1',
-    'done',
-    `[ -n "$said" ] || { echo ${quoted(`${change.name} does not answer.`)} >&2; exit 1; }`,
-  ],
+  // Only on demand, because not every check can be printed.
+  get script() {
+    return [
+      'new=$(entry)',
+      `for _ in $(seq ${withinMs / 5000}); do`,
+      ...(check ? [check.shell.print(check)] : []),
+      // A learner issues no token.
+      `  said=$(at ${endpoint} endpoint status 2>&1 | grep -E "\${new%%,*}, |user name is empty|not supported for learner") && break`,
+      '  sleep 1',
+      'done',
+      `[ -n "$said" ] || { echo ${quoted(`${change.name} does not answer.`)} >&2; exit 1; }`,
+    ];
+  },
 });
 
 /** Undefined if it answers as the member that the voters list at its peer URL. */

@@ -1,5 +1,5 @@
 import { describeMember } from '../../cluster/external/describe/describe-member.ts';
-import type { Place } from '../../cluster/external/identify-members.ts';
+import { machineName, type Place } from '../../cluster/external/identify-members.ts';
 import { DrillError } from '../../lib/errors.ts';
 
 /** The place in a cluster file whose member, host or container has this name. A member that is down does not tell its name. */
@@ -13,11 +13,11 @@ export async function findPlace(
   const fits =
     named.length > 0
       ? named
-      : read.filter(({ place }) => [place.host, place.container].includes(name));
+      : read.filter(({ place }) => [place.host, place.container, place.pod?.name].includes(name));
   const [only, another] = fits;
   if (only && !another) return only.place;
-  const known = read.map(({ name: each, place: { host, container, target } }) => {
-    const where = host ?? container ?? target.address;
+  const known = read.map(({ name: each, place }) => {
+    const where = machineName(place) ?? place.target.address;
     return each === undefined || each === where ? where : `${each} (${where})`;
   });
   const unread = read.find(({ why }) => why !== undefined)?.why;

@@ -7,6 +7,10 @@ export interface Joiner {
   readonly check: Command;
   /** Removes all that `start` made. `Host.stop` follows, and waits until etcd is gone. */
   readonly stop: Command;
+  /** Set if `stop` also starts the member with its own configuration. */
+  readonly restartsHost?: true;
+  /** In place of `JoinSettings.file`. */
+  readonly file?: string;
   /** The temporary container. */
   readonly container?: string;
 }

@@ -11,6 +11,7 @@ import {
   hasSeparateLog,
   isMountedIn,
   moveData,
+  ownerOf,
 } from '../data-folder.ts';
 import { spaceCheckOf, startChecksOf } from '../host-checks.ts';
 import type { Host } from '../hosts/host.ts';
@@ -26,6 +27,7 @@ import {
   urlOf,
 } from './change-members.ts';
 import { containerJoiner } from './join-container.ts';
+import { ephemeralJoiner } from './join-ephemeral.ts';
 import { podJoiner } from './join-pod.ts';
 import { joinFile, type JoinSettings, joinSettingsOf } from './join-settings.ts';
 import { unitJoiner } from './join-unit.ts';
@@ -49,7 +51,7 @@ export const asideSuffix = 'replaced-';
  */
 export async function replaceSteps(replacement: Replacement): Promise<Step[]> {
   const { place, host, standing } = replacement;
-  const { name, peerUrls, dataFolder, owner } = host.member;
+  const { name, peerUrls, dataFolder } = host.member;
   const [witness] = standing.voters;
   const settings = joinSettingsOf(
     host.member,
@@ -60,8 +62,10 @@ export async function replaceSteps(replacement: Replacement): Promise<Step[]> {
   const asJoiner = whereaboutsOf({ ...place, container: joiner.container }, host);
   const asItself = whereaboutsOf(place, host);
   const file = quoted(`${dataFolder}/${joinFile}`);
+  const { file: content = settings.file } = joiner;
   const withFile = (script: (text: string) => string): Command[] =>
-    settings.file === undefined ? [] : [command(host.files, [script(quoted(settings.file))])];
+    content === undefined ? [] : [command(host.files, [script(quoted(content))])];
+  const removeFile = withFile(() => `rm -f ${file}`);
   const planes = host.controlPlane ? [host.controlPlane] : [];
   // An API server remembers what it has read from the old data, which may be an empty cluster.
   const stop = [...planes.map((plane) => plane.stop), joiner.stop, host.stop];
@@ -78,7 +82,10 @@ export async function replaceSteps(replacement: Replacement): Promise<Step[]> {
       title: `Let ${name} join and catch up, with temporary settings`,
       commands: [
         [
-          ...withFile((text) => `umask 077; printf %s ${text} >${file}; chown ${owner} ${file}`),
+          ...withFile(
+            (text) =>
+              `umask 077; printf %s ${text} >${file}; chown ${ownerOf(host.member)} ${file}`,
+          ),
           joiner.start,
         ],
       ],
@@ -108,7 +115,11 @@ export async function replaceSteps(replacement: Replacement): Promise<Step[]> {
     {
       id: 'restart',
       title: `Restart ${name} with its own configuration`,
-      commands: [[...stop, ...withFile(() => `rm -f ${file}`), host.start]],
+      commands: [
+        joiner.restartsHost
+          ? [...removeFile, joiner.stop, host.start]
+          : [...stop, ...removeFile, host.start],
+      ],
       client: answering(change, asItself, startsWithinMs),
     },
     {
@@ -148,6 +159,7 @@ async function joinerOf(host: Host, settings: JoinSettings): Promise<Joiner> {
   const { runner } = host.member;
   if (runner.kind === 'unit') return unitJoiner(host, runner, settings);
   if (runner.kind === 'pod') return podJoiner(host, runner, settings);
+  if (runner.kind === 'stateful-pod') return ephemeralJoiner(runner, settings);
   const engine = await connectEngine({ env: process.env });
   return containerJoiner(host, await inspectMember(engine, runner.container), settings);
 }

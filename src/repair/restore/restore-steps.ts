@@ -8,7 +8,7 @@ import { restoreArguments, restoreTool } from '../../etcd/restore-tool.ts';
 import { quoted } from '../../lib/advice.ts';
 import { DrillError, exitCode } from '../../lib/errors.ts';
 import { nameList } from '../../lib/listed.ts';
-import { createFolders, enterFolder, hasSeparateLog, moveData } from '../data-folder.ts';
+import { createFolders, enterFolder, hasSeparateLog, moveData, ownerOf } from '../data-folder.ts';
 import { toolWithinMs } from '../hosts/host.ts';
 import { refuse } from '../shell.ts';
 import { type Command, command, type Step } from '../step.ts';
@@ -120,13 +120,12 @@ function staging(site: Site, { plan, backup: { summary }, version }: Restore): C
     }),
   ]);
   const { staged } = suffixes(plan);
-  const owner = member.owner ? quoted(member.owner) : '"$(stat -c %u:%g .)"';
   const log = `"\${logs}${staged}"`;
   const keep = inFolder(site, [
     ...once(plan, 'staged', [
       `head -c ${hashed} ${attempt}/backup.db | sha256sum | grep -q ^${summary.sha256} ||`,
       `  ${refuse(`${summary.path} was replaced while drill used it. Copy it to a name that no job writes to.`)}`,
-      `chown -R ${owner} ${attempt}/data/member`,
+      `chown -R ${ownerOf(member)} ${attempt}/data/member`,
       ...(hasSeparateLog(member)
         ? [`mkdir -p -m 700 ${log}`, `mv ${attempt}/data/member/wal/* ${log}`, `sync -f ${log}`]
         : []),

@@ -1,7 +1,7 @@
 import { runsAs } from '../../cluster/external/describe/description.ts';
-import type { Place } from '../../cluster/external/identify-members.ts';
+import { machineName, type Place } from '../../cluster/external/identify-members.ts';
+import { PodAway } from '../../cluster/external/pods/read-pod.ts';
 import { Unreachable } from '../../cluster/external/ssh.ts';
-import type { Announce } from '../../docker/engine.ts';
 import type { MemberInfo, MemberStatus } from '../../etcd/admin-answers.ts';
 import { openAdmin } from '../../etcd/admin.ts';
 import { type EtcdTarget, openClient } from '../../etcd/client.ts';
@@ -12,7 +12,7 @@ import { allSettled } from '../../lib/all-settled.ts';
 import { DrillError } from '../../lib/errors.ts';
 import { listed } from '../../lib/listed.ts';
 import type { Host } from '../hosts/host.ts';
-import { openHost } from '../hosts/open-host.ts';
+import { type Opening, openHost } from '../hosts/open-host.ts';
 import { type FolderState, type Mark, type Plan, readState } from './state.ts';
 
 /** A member whose files drill can reach. */
@@ -37,13 +37,9 @@ export interface Survey {
   readonly listed: readonly MemberInfo[];
 }
 
-/** Looks at every member of a cluster file. Connections are added to `opened`. Changes nothing. */
-export async function surveyCluster(
-  places: readonly Place[],
-  opened: AsyncDisposableStack,
-  announce: Announce,
-): Promise<Survey> {
-  const found = await allSettled(places.map((place) => visit(place, opened, announce)));
+/** Looks at every member of a cluster file. Changes nothing. */
+export async function surveyCluster(places: readonly Place[], opening: Opening): Promise<Survey> {
+  const found = await allSettled(places.map((place) => visit(place, opening)));
   const sites = found.filter((each) => 'name' in each);
   const twice = sites.find((site) =>
     sites.some((each) => each !== site && each.name === site.name),
@@ -65,14 +61,13 @@ export async function surveyCluster(
 
 async function visit(
   place: Place,
-  opened: AsyncDisposableStack,
-  announce: Announce,
+  opening: Opening,
 ): Promise<Site | Survey['unreachable'][number]> {
   const asking = askStatus(place.target).then((asked) =>
     isAnswer(asked) ? asked.status : undefined,
   );
   try {
-    const host = await openHost(place, opened, announce);
+    const host = await openHost(place, opening);
     const state = await readState(host);
     const status = await asking;
     if (status && place.host !== undefined && !host.member.isRunning)
@@ -88,8 +83,12 @@ async function visit(
       ...(host.member.isRunning && { status }),
     };
   } catch (error) {
-    if (!(error instanceof Unreachable)) throw error;
-    return { host: place.host ?? '', reason: error.message, answers: (await asking) !== undefined };
+    if (!(error instanceof Unreachable || error instanceof PodAway)) throw error;
+    return {
+      host: machineName(place) ?? '',
+      reason: error.message,
+      answers: (await asking) !== undefined,
+    };
   }
 }
 
@@ -115,7 +114,7 @@ export function requireReach({ sites, unreachable }: Survey, isStopped: boolean)
   const all = sites.length + unreachable.length;
   if (sites.length < quorum(all))
     throw new DrillError(
-      `drill reaches only ${sites.length} of ${all} hosts, which is no majority. ${reason} If ${hosts} will not come back, name the hosts of the new cluster in another cluster file. Without SSH, use \`--script\`.`,
+      `drill reaches only ${sites.length} of ${all} hosts, which is no majority. ${reason} If ${hosts} will not come back, name the hosts of the new cluster in another cluster file. For hosts without SSH, use \`--script\`.`,
     );
   if (reason !== undefined && !isStopped)
     throw new DrillError(

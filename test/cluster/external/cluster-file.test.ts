@@ -59,7 +59,7 @@ test.for([
   ['members: []', /cluster\.members/],
   [
     'members: [{ host: etcd-1 }]',
-    /cluster\.members\.0 is .*: expected an `endpoint` or a `container`\.$/,
+    /cluster\.members\.0 is .*: expected an `endpoint`, a `container` or a `pod`\.$/,
   ],
   ['# nothing', /staging\.yaml is empty/],
   ['members: [', /is not YAML/],

@@ -6,6 +6,7 @@ import type { Place } from '../identify-members.ts';
 import { openHostShell } from '../ssh.ts';
 import { describeContainer } from './describe-container.ts';
 import { describePods } from './describe-pods.ts';
+import { describeStatefulPod } from './describe-stateful-pod.ts';
 import { describeUnits } from './describe-units.ts';
 import { type MemberDescription, runsAs } from './description.ts';
 import { readProcesses } from './read-processes.ts';
@@ -15,9 +16,10 @@ export class NotInstalled extends DrillError {}
 
 /** Describes the member at a place of a cluster file, whether or not it runs. Changes nothing. */
 export async function describeMember(
-  { host, container, target }: Place,
+  { host, container, pod, target }: Place,
   shell?: Session,
 ): Promise<MemberDescription> {
+  if (pod !== undefined) return describeStatefulPod(pod);
   if (host !== undefined) {
     await using own = shell ? undefined : await openHostShell(host);
     const found = await describeHostMembers(shell ?? (own as Session), host);

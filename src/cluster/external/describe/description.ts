@@ -6,6 +6,7 @@ import {
   settingOf,
   urlsIn,
 } from '../../../etcd/settings.ts';
+import type { EtcdPod } from '../pods/read-pod.ts';
 
 /** How a member is installed, whether or not it runs. */
 export interface MemberDescription {
@@ -19,7 +20,7 @@ export interface MemberDescription {
   readonly logFolder: string;
   /** The files that its TLS settings name, seen from the same place. */
   readonly tls: Partial<Record<(typeof tlsSettings)[number], string>>;
-  /** `uid:gid` that its files need. */
+  /** `uid:gid` that its files need; empty if only the owner of its folder tells. */
   readonly owner: string;
   /** The path or name of etcd, on the host for a unit and in the image otherwise. */
   readonly program: string;
@@ -27,7 +28,7 @@ export interface MemberDescription {
   readonly invocation: EtcdInvocation;
   /** Its process exists. It may still not answer. */
   readonly isRunning: boolean;
-  readonly runner: Unit | StaticPod | Container;
+  readonly runner: Unit | StaticPod | Container | StatefulPod;
 }
 
 export interface Unit {
@@ -55,6 +56,13 @@ export interface Container {
   readonly image: string;
   /** Its data folder is in a volume or a folder of the host, so that other containers can mount it. */
   readonly hasVolume: boolean;
+}
+
+/** A pod that drill reaches through Kubernetes. Its paths are those in drill's containers there. */
+export interface StatefulPod {
+  readonly kind: 'stateful-pod';
+  readonly etcd: EtcdPod;
+  readonly image: string;
 }
 
 const tlsSettings = [
@@ -95,6 +103,8 @@ const isProgram = (word: string): boolean =>
 /** For people: `etcd.service on etcd-1`. */
 export function runsAs({ runner }: MemberDescription): string {
   if (runner.kind === 'container') return `container ${runner.container}`;
+  if (runner.kind === 'stateful-pod')
+    return `pod ${runner.etcd.where.namespace}/${runner.etcd.where.name}`;
   const name =
     runner.kind === 'unit' ? runner.unit : `static pod ${posix.basename(runner.manifest)}`;
   return `${name} on ${runner.host}`;

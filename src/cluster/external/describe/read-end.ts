@@ -12,6 +12,7 @@ import { containerOf } from '../host-service.ts';
 import { readPodLog } from '../pod-log.ts';
 import { lastStartOfUnit } from '../unit-exit.ts';
 import { withoutRequests } from '../without-requests.ts';
+import { tracesOfPod } from './describe-stateful-pod.ts';
 import type { Container, MemberDescription, StaticPod, Unit } from './description.ts';
 
 /** What the last start of a member printed, and how it ended. */
@@ -39,6 +40,7 @@ export async function readEnd(
 async function tracesOf(member: MemberDescription, shell: Session | undefined): Promise<Traces> {
   const { runner, logFolder } = member;
   if (runner.kind === 'container') return ofContainer(runner, logFolder);
+  if (runner.kind === 'stateful-pod') return tracesOfPod(runner, lastLines);
   if (shell === undefined) throw new Error(`There is no connection to ${runner.host}`);
   const hasData = (await shell.run(`ls ${quoted(logFolder)}/*.wal`)).code === 0;
   const traces = runner.kind === 'unit' ? ofUnit(runner, shell) : ofPod(runner, member, shell);

@@ -1,0 +1,17 @@
+import { type Namespace, readStatefulSet } from './api.ts';
+import { controllerOf } from './etcd-container.ts';
+import type { Pod, StatefulSet } from './objects.ts';
+
+export const statefulSetOf = (where: Namespace, pod: Pod): Promise<StatefulSet> =>
+  readStatefulSet(where, controllerOf(pod)?.name ?? '');
+
+/** Then it creates a pod only while all before it are ready. */
+export const hasOrderedPods = ({ spec }: StatefulSet): boolean =>
+  spec.podManagementPolicy !== 'Parallel';
+
+/** Whether the successor of a pod would come from a changed template. */
+export function hasPendingUpdate({ spec, status }: StatefulSet, { metadata }: Pod): boolean {
+  const ordinal = Number(metadata.name.split('-').at(-1));
+  const isHeldBack = ordinal < (spec.updateStrategy.rollingUpdate?.partition ?? 0);
+  return !isHeldBack && metadata.labels?.['controller-revision-hash'] !== status.updateRevision;
+}

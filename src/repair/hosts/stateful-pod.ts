@@ -1,0 +1,87 @@
+import type {
+  MemberDescription,
+  StatefulPod,
+} from '../../cluster/external/describe/description.ts';
+import type { PodName } from '../../cluster/external/pods/api.ts';
+import {
+  execWords,
+  startEphemeral,
+  stateOfEphemeral,
+} from '../../cluster/external/pods/ephemeral.ts';
+import { controllerOf, readLog } from '../../cluster/external/pods/etcd-container.ts';
+import { filesContainer, like } from '../../cluster/external/pods/files-container.ts';
+import { awaitStopped, startEtcd } from '../../cluster/external/pods/lifecycle.ts';
+import type { EtcdPod } from '../../cluster/external/pods/read-pod.ts';
+import { lacksRight, missingRights } from '../../cluster/external/pods/rights.ts';
+import { statefulSetOf } from '../../cluster/external/pods/stateful-set.ts';
+import { whyNoStop } from '../../cluster/external/pods/survey-pod.ts';
+import { waitOnPod } from '../../cluster/external/pods/wait-on-pod.ts';
+import { whyNotSurvive } from '../../cluster/external/pods/would-lose.ts';
+import { DrillError } from '../../lib/errors.ts';
+import { listed } from '../../lib/listed.ts';
+import { outputOf, programShell, type Shell } from '../shell.ts';
+import type { Command } from '../step.ts';
+import { type Host, toolWithinMs } from './host.ts';
+
+/** A member in a pod of a StatefulSet. Throws a `DrillError` if drill must not, or cannot, stop it. */
+export async function statefulPodHost(
+  member: MemberDescription,
+  runner: StatefulPod,
+  isOperatorPaused: boolean,
+): Promise<Host> {
+  const { etcd } = runner;
+  const { where } = etcd;
+  const why = whyNotSurvive(etcd) ?? (await whyNotRepair(etcd, isOperatorPaused));
+  if (why !== undefined) throw new DrillError(`Cannot repair ${where.name}: ${why}.`);
+  return {
+    member,
+    files: {
+      async run(request) {
+        const words = execWords(where, await filesContainer(etcd), 'sh');
+        return programShell(where.name, words).run(request);
+      },
+      print: refuseScript,
+    },
+    checks: [],
+    stop: byApi(() => awaitStopped(where)),
+    start: byApi(() => startEtcd(where)),
+    tool: (words) => byApi(() => runTool(runner, words)),
+  };
+}
+
+async function whyNotRepair(etcd: EtcdPod, isOperatorPaused: boolean) {
+  const { where, pod } = etcd;
+  const operator = controllerOf(await statefulSetOf(where, pod));
+  if (operator && !isOperatorPaused)
+    return `the ${operator.kind} ${operator.name} owns its StatefulSet, and its operator may act in between. Pause that operator, and add \`--operator-paused\``;
+  const missing = (await missingRights(where, where.name)).filter((right) => right !== 'eviction');
+  if (missing.length === 0) return whyNoStop(etcd);
+  return `${listed(missing.map(lacksRight))}. Ask for these rights in the namespace ${where.namespace}`;
+}
+
+/** What drill does as a client of Kubernetes. */
+export const byApi = (act: () => Promise<string | void>): Command => ({
+  script: '',
+  shell: { run: async () => (await act()) ?? '', print: refuseScript } satisfies Shell,
+});
+
+function refuseScript(): never {
+  throw new DrillError(
+    'drill prints no script for pods. Leave out `--script` for the plan, and add `--yes` to perform it.',
+  );
+}
+
+/** The image may have no shell, so each call is a container of its own. */
+async function runTool({ etcd, image }: StatefulPod, command: readonly string[]): Promise<string> {
+  const { where } = etcd;
+  const name = await startEphemeral(where, { ...like(etcd), purpose: 'tool', image, command });
+  const { exitCode: code, message = '' } = await waitOnPod(
+    `\`${command[0]}\` in ${where.name}`,
+    async () => (await stateOfEphemeral(where, name)).terminated,
+    toolWithinMs,
+  );
+  return outputOf(where.name, { code, stdout: await printedBy(where, name), stderr: message });
+}
+
+export const printedBy = async (pod: PodName, container: string): Promise<string> =>
+  (await readLog(pod, container, { tailLines: '3000' })).join('\n');
