@@ -3,7 +3,7 @@ import { dirname, relative, resolve } from 'node:path';
 import { stringify } from 'yaml';
 import { type ClusterFile, parseClusterFile } from '../cluster/external/cluster-file.ts';
 import type { Place } from '../cluster/external/identify-members.ts';
-import type { Namespace, PodName } from '../cluster/external/pods/api.ts';
+import type { Namespace } from '../cluster/external/pods/api.ts';
 import { endpointOf, endpointText } from '../etcd/endpoint.ts';
 import { DrillError, messageOf } from '../lib/errors.ts';
 import { makeFolder } from '../lib/private-folder.ts';
@@ -48,7 +48,12 @@ export async function saveCluster(
   });
 }
 
-const namespaceOf = ({ name: _, ...namespace }: PodName): Namespace => namespace;
+const namespaceOf = ({ context, namespace, secret, toolbox }: Namespace): Namespace => ({
+  context,
+  namespace,
+  secret,
+  toolbox,
+});
 
 /** Whether the file has the endpoint, container or pod of a member. A host may run members of several clusters. */
 function namesOneOf(members: readonly Place[], path: string): boolean {

@@ -85,7 +85,8 @@ export async function readClusterFile(path: string, env: NodeJS.ProcessEnv): Pro
       ...(access && { tls: access }),
       ...(credentials && { credentials }),
     });
-  const places = members.map(async ({ endpoint, pod: _, ...where }): Promise<Place> => {
+  const places = members.map(async ({ endpoint, container, host: machine }): Promise<Place> => {
+    const where = { ...(container && { container }), ...(machine && { host: machine }) };
     const { scheme, address } =
       endpoint === undefined
         ? await locateContainer(where.container ?? '')

@@ -10,7 +10,9 @@ import { codeOf, DrillError } from '../../../lib/errors.ts';
 import { remembered } from '../../../lib/remembered.ts';
 
 /** How to send a request that Kubernetes accepts as the user's. */
-export type ApiServer = () => RequestOptions;
+export type ApiServer = () => Omit<RequestOptions, 'headers'> & {
+  headers?: Record<string, string>;
+};
 
 /** One for each context, until drill ends. Without a context, it is the current one, or the cluster that drill runs in. */
 export const apiServerOf = remembered((context: string | undefined): Promise<ApiServer> =>

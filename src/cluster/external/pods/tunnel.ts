@@ -1,3 +1,4 @@
+import type { IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
 import { WebSocket } from 'ws';
 import { messageOf } from '../../../lib/errors.ts';
@@ -46,14 +47,11 @@ export function openTunnel(server: ApiServer, path: string, on: TunnelEvents): T
     on.answered();
     if (client?.write(message.subarray(1)) === false) socket.pause();
   });
-  socket.once('unexpected-response', (_request, response) => {
-    void reasonIn(response)
-      .catch(messageOf)
-      .then((said) => {
-        reason = said;
-        socket.terminate();
-      });
-  });
+  const refuse = async (response: IncomingMessage): Promise<void> => {
+    reason = await reasonIn(response).catch(messageOf);
+    socket.terminate();
+  };
+  socket.once('unexpected-response', (_request, response) => void refuse(response));
   socket.on('error', ({ message }) => (reason ??= message));
   socket.once('close', (code) => {
     const isBroken = code === closedWithoutGoodbye && isWanted;
@@ -77,7 +75,7 @@ function openWebSocket(server: ApiServer, path: string): WebSocket {
   const origin = socketPath ? `ws+unix:${socketPath}:` : `wss://${hostIn(host ?? '')}:${port}`;
   return new WebSocket(origin + path, 'v4.channel.k8s.io', {
     ca,
-    headers: headers as Record<string, string>,
+    headers,
     perMessageDeflate: false,
     handshakeTimeout: opensWithinMs,
   });
