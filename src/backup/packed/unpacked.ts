@@ -1,6 +1,6 @@
 import { open, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { DrillError, explained } from '../../lib/errors.ts';
+import { DrillError, explained, messageOf } from '../../lib/errors.ts';
 import { bytes } from '../../lib/format.ts';
 import { unnamedFile } from '../../lib/unnamed-file.ts';
 import { setCopy, standardInput } from './content-path.ts';
@@ -8,6 +8,9 @@ import { packerOf } from './packers.ts';
 
 /** Twice the largest database that etcd recommends. */
 export const mostUnpackedBytes = 16 * 2 ** 30;
+
+/** Says nothing about the backup. */
+export class NoRoomToUnpack extends DrillError {}
 
 const held = new Map<string, { readonly copy: Promise<AsyncDisposable>; users: number }>();
 
@@ -74,9 +77,12 @@ async function saved(
 ): Promise<string> {
   if (process.platform !== 'linux')
     throw new DrillError(`drill unpacks only on Linux. Save ${backup} as a plain file.`);
-  const noRoom = (reason: string): string =>
-    `Could not unpack ${backup} in ${tmpdir()}: ${reason}. Set TMPDIR to a folder with room for the snapshot.`;
-  const file = files.use(await explained(unnamedFile, noRoom));
+  const noRoom = (error: unknown): never => {
+    throw new NoRoomToUnpack(
+      `Could not unpack ${backup} in ${tmpdir()}: ${messageOf(error)}. Set TMPDIR to a folder with room for the snapshot.`,
+    );
+  };
+  const file = files.use(await unnamedFile().catch(noRoom));
   let sizeBytes = 0;
   for await (const chunk of chunks) {
     sizeBytes += chunk.length;
@@ -84,7 +90,7 @@ async function saved(
       throw new DrillError(
         `${backup} contains more than ${bytes(mostBytes)}, which drill does not unpack. Check that it is a backup, and save it as a plain file.`,
       );
-    await explained(() => file.writeFile(chunk), noRoom);
+    await file.writeFile(chunk).catch(noRoom);
   }
   return `/proc/${process.pid}/fd/${file.fd}`;
 }

@@ -1,6 +1,8 @@
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { DrillError, explained, ifForUser } from '../../lib/errors.ts';
+import { amount } from '../../lib/format.ts';
+import { packers } from '../packed/packers.ts';
 import { unpacked } from '../packed/unpacked.ts';
 import { type Manifest, readManifest } from '../take/manifest.ts';
 import { verifyBackup } from '../take/verify-backup.ts';
@@ -63,14 +65,29 @@ async function candidatesIn(
     );
   }
   const found: Candidate[] = [];
-  // One at a time, because each may have to be unpacked.
-  for (const path of paths.map((name) => join(place, name))) {
+  const files = paths.map((name) => join(place, name));
+  for (const path of withoutOlderPacked(files, warn)) {
     await using copy = await unpacked(path).catch((error: unknown) => warnUnused(error, warn));
     const candidate = copy && (await candidateAt(path).catch(unlessSnapshot));
     if (candidate && isUsable(candidate, folders)) found.push(candidate);
   }
   return found;
 }
+
+/** Unpacking the backups of a month would prolong the outage. */
+function withoutOlderPacked(paths: readonly string[], warn: (message: string) => void): string[] {
+  const older = paths
+    .filter((path) => packers.some(({ suffix }) => path.endsWith(suffix)))
+    .toSorted((a, b) => statSync(b).mtimeMs - statSync(a).mtimeMs)
+    .slice(mostPacked);
+  if (older[0] !== undefined)
+    warn(
+      `Not read: ${amount(older.length, 'older packed file')}, such as ${older[0]}. To use one, name it with \`--backup\`.`,
+    );
+  return paths.filter((path) => !older.includes(path));
+}
+
+const mostPacked = 3;
 
 const mayBeBackup = (name: string): boolean => !/^\.|\.(?:json|part|tgz|tar\.\w+)$/.test(name);
 

@@ -1,11 +1,8 @@
-import { randomUUID } from 'node:crypto';
-import { open, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import minorOf from 'semver/functions/minor.js';
 import { openAdmin, patientMs } from '../../etcd/admin.ts';
 import type { EtcdClient } from '../../etcd/client.ts';
 import { snapshot } from '../../etcd/snapshot.ts';
+import { unnamedFile } from '../../lib/unnamed-file.ts';
 import { readClusterState } from '../snapshot/cluster-state.ts';
 import { openSnapshotFile } from '../snapshot/snapshot-file.ts';
 
@@ -25,10 +22,7 @@ export async function staleMembers(client: EtcdClient, version: string): Promise
 }
 
 async function storedIds(client: EtcdClient): Promise<string[]> {
-  const path = join(tmpdir(), `etcd-drill-${randomUUID()}`);
-  await using file = await open(path, 'wx+', 0o600);
-  // Without a name, no copy of the data outlives the process.
-  await rm(path);
+  await using file = await unnamedFile();
   for await (const chunk of snapshot(client, { idleMs })) await file.writeFile(chunk);
   using database = openSnapshotFile(`/dev/fd/${file.fd}`);
   return readClusterState(database).members.map(({ id }) => id);

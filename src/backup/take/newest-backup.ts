@@ -3,6 +3,7 @@ import { access, constants, open, readdir, stat } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import type { EtcdTarget } from '../../etcd/client.ts';
 import { DrillError } from '../../lib/errors.ts';
+import { NoRoomToUnpack } from '../packed/unpacked.ts';
 import { beginsLikeMeta } from '../snapshot/bolt/meta.ts';
 import { openSnapshot } from '../snapshot/open-snapshot.ts';
 import { isWhole, type Manifest } from './manifest.ts';
@@ -103,6 +104,8 @@ export async function newestIntactOf(
     if (await isReadable(newest.path)) await verifyBackup(newest.path);
     return newest;
   } catch (error) {
+    // Like one that drill may not read, it counts by its manifest.
+    if (error instanceof NoRoomToUnpack) return newest;
     if (!(error instanceof DrillError)) throw error;
     return await newestIntactOf(
       backups.filter((each) => each !== newest),

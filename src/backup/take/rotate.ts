@@ -115,10 +115,11 @@ export async function rotate(
     for (const { path } of old) {
       const isThere = existsSync(path);
       await rm(path, { force: true });
+      const isPacked = packedCopyOf(path) !== undefined;
       // Another backup job may rotate the same folder.
-      await rm(manifestPath(path), { force: true });
-      // Somebody may have moved or compressed it.
-      removed.push(isThere ? path : manifestPath(path));
+      if (!isPacked) await rm(manifestPath(path), { force: true });
+      // Somebody may have moved it.
+      if (isThere || !isPacked) removed.push(isThere ? path : manifestPath(path));
     }
     return removed;
   };
@@ -196,10 +197,12 @@ function withoutLastFull(
 /** A backup that was packed since counts as complete, because only reading all of it would tell. */
 export const backupsIn = async (folder: string): Promise<KeptBackup[]> =>
   (await plainBackupsIn(folder)).map((backup) => {
-    const paths = packers.map(({ suffix }) => `${backup.path}${suffix}`);
-    const path = existsSync(backup.path) ? undefined : paths.find((each) => existsSync(each));
+    const path = existsSync(backup.path) ? undefined : packedCopyOf(backup.path);
     return path === undefined ? backup : { ...backup, path, isComplete: true };
   });
+
+const packedCopyOf = (path: string): string | undefined =>
+  packers.map(({ suffix }) => `${path}${suffix}`).find((each) => existsSync(each));
 
 async function plainBackupsIn(folder: string): Promise<KeptBackup[]> {
   const names = await readdir(folder);

@@ -23,6 +23,7 @@ import { readBump } from './read-bump.ts';
 import { type RestoreFlags, restoreFlags } from './restore-flags.ts';
 import { restoreScript, scriptWithoutHosts } from './scripts.ts';
 import { asideText, shortPlan, warningsAbout } from './short-plan.ts';
+import { standardInput } from '../../backup/packed/content-path.ts';
 
 /** An unfinished restore that is older was probably forgotten, and its backup is no longer the one that is meant. */
 const forgottenAfterMs = 86_400_000;
@@ -75,7 +76,8 @@ export async function restoreOnCluster(flags: RestoreFlags): Promise<number | vo
     file: fromHere(choice.path),
     yes: true,
   });
-  say(...shortPlan(restore), 'This is only the plan. To restore, run:');
+  const how = choice.path === standardInput ? 'pipe the backup into' : 'run';
+  say(...shortPlan(restore), `This is only the plan. To restore, ${how}:`);
   return print(`  ${next}`);
 }
 

@@ -1,4 +1,5 @@
 import { dirname } from 'node:path';
+import { standardInput } from '../../backup/packed/content-path.ts';
 import { formatDuration } from '../../lib/duration.ts';
 import { DrillError } from '../../lib/errors.ts';
 import { amount, count } from '../../lib/format.ts';
@@ -71,9 +72,10 @@ function earlierData(survey: Survey): string[] {
     const { old } = suffixes(plan);
     const sites = survey.sites.filter(({ entries }) => entries.includes(`member.${old}`));
     const kept = asideText('old', sites, old);
+    const folder = plan.backup.path === standardInput ? 'reports' : dirname(plan.backup.path);
     return (
       kept &&
-      `An earlier restore began at ${plan.startedAt}. ${kept} If it could save a backup, that is in ${dirname(plan.backup.path)}/before-restore.`
+      `An earlier restore began at ${plan.startedAt}. ${kept} If it could save a backup, that is in ${folder}/before-restore.`
     );
   });
   return [...new Set(lines)].filter(Boolean);

@@ -209,6 +209,21 @@ test('keeps a backup that was compressed under its name', async () => {
   expect(warnings).toEqual([expect.stringContaining(`${packed?.path}`)]);
 });
 
+test('keeps the manifest of a packed backup, but not that of one that is gone', async () => {
+  using folder = temporaryFolder();
+  const bytes = goldenSnapshot();
+  const save = (days: number, suffix: string) => {
+    const about = manifest(days, { sizeBytes: bytes.length });
+    written(folder.path, JSON.stringify(about), `${about.file}.json`);
+    written(folder.path, suffix ? gzipSync(bytes) : bytes, about.file + suffix);
+    return { path: join(folder.path, about.file), manifest: about };
+  };
+  const [taken, packed, moved] = [save(0, ''), save(1, '.gz'), save(2, '.moved')];
+  const removed = await rotate(folder.path, taken, { last: 1 }, nowMs, expect.fail);
+  expect(removed).toEqual([`${moved.path}.json`]);
+  expect(readdirSync(folder.path)).toContain(`${packed.manifest.file}.json`);
+});
+
 test('a damaged backup does not take the place of the last good one', async () => {
   using folder = temporaryFolder();
   const save = (days: number, bytes: Buffer) => {
