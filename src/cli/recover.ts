@@ -1,6 +1,7 @@
 import { resolve } from 'node:path';
 import { backupPath } from '../backup/packed/content-path.ts';
 import { unpacked } from '../backup/packed/unpacked.ts';
+import { setFlagsFromString } from 'node:v8';
 import { isBeingDeleted } from '../backup/recover/being-deleted.ts';
 import { readCurrent } from '../backup/recover/current-keys.ts';
 import { clusterIdOf, currentVoter } from '../backup/recover/current-voter.ts';
@@ -161,6 +162,8 @@ async function list(client: EtcdClient, given: Flags): Promise<void> {
 }
 
 async function recover(client: EtcdClient, given: Flags): Promise<number> {
+  // Otherwise garbage takes more memory than the keys, and this often runs beside a member.
+  setFlagsFromString('--semi-space-growth-factor=1');
   const prefix = Buffer.from(given.prefix);
   await using _copy = given.from === undefined ? undefined : await unpacked(backupPath(given.from));
   const { revision, keys, backup } = await earlierKeys(client, given, prefix);

@@ -42,7 +42,7 @@ export async function writeBack(
   };
   try {
     for await (const held of batches(copies(keys), heldBytes))
-      for await (const batch of batches(held, sentAtOnceBytes, sentAtOnce)) {
+      for await (const batch of batches(drained(held), sentAtOnceBytes, sentAtOnce)) {
         const ends = await Promise.allSettled(batch.map(writeOne));
         const failed = ends.find((end) => end.status === 'rejected');
         if (failed) throw failed.reason;
@@ -60,6 +60,12 @@ async function* copies(keys: AsyncIterable<LostKey>): AsyncGenerator<LostKey, vo
     const { key, value } = stored;
     yield { stored: { ...stored, key: Buffer.from(key), value: Buffer.from(value) }, fate };
   }
+}
+
+/** Empties the list, which would otherwise stay in memory while the next one is read. */
+function* drained(keys: LostKey[]): Generator<LostKey, void> {
+  keys.reverse();
+  for (let key = keys.pop(); key !== undefined; key = keys.pop()) yield key;
 }
 
 /** Memory of a key besides its name and value. */
