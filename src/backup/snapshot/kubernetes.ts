@@ -64,6 +64,13 @@ export function kubernetesReader(prefixes: readonly Buffer[] = []): {
   const nodes = new Map<string, boolean>();
   const owners = new Set<Distribution | 'service'>();
   let otherOwner: Kubernetes['otherOwner'];
+  const count = (named: string, bytes: number): void => {
+    const resource = counters.has(named) || counters.size < mostResources ? named : 'others';
+    const counter = counters.get(resource) ?? { objects: 0, bytes: 0 };
+    if (counter.objects === 0) counters.set(resource, counter);
+    counter.objects += 1;
+    counter.bytes += bytes;
+  };
   return {
     add({ key, value }) {
       if (startsWith(key, bootstrap)) hasBootstrap = true;
@@ -73,12 +80,7 @@ export function kubernetesReader(prefixes: readonly Buffer[] = []): {
       hasObject ||= isObject(value);
       const path = key.toString('utf8', root.length);
       const isEncrypted = startsWith(value, encrypted);
-      const named = resourceOf(path);
-      const resource = counters.has(named) || counters.size < mostResources ? named : 'others';
-      const counter = counters.get(resource) ?? { objects: 0, bytes: 0 };
-      if (counter.objects === 0) counters.set(resource, counter);
-      counter.objects += 1;
-      counter.bytes += key.length + value.length;
+      count(resourceOf(path), key.length + value.length);
       if (encryptedWith.size < mostKeys && isEncrypted) encryptedWith.add(encryptionOf(value));
       if (isShared && !usualRoots.includes(root)) return;
       if (path === 'clusterroles/system:talos-nodes') otherOwner = 'Talos';
