@@ -49,7 +49,10 @@ export function undoSteps(plan: Plan, survey: Survey, access: Access): Step[] {
       perform: async (signal: AbortSignal) => ({
         verdict: await judge(waited, plan, access, signal),
       }),
-      script: awaitRunning(waited),
+      // Only on demand, because not every shell can be printed.
+      get script() {
+        return awaitRunning(waited);
+      },
     },
     isOutage: isPlaced,
   };

@@ -13,6 +13,12 @@ type Listener = (reason: string) => void;
 
 const listenersOf = remembered((_pod: string) => new Set<Listener>());
 
+const openTo = remembered((_pod: string) => new Set<Tunnel>());
+
+/** One round trip on the way to a pod, if a tunnel is open. */
+export const pingPod = async (pod: PodName): Promise<void> =>
+  openTo(pathOf(pod)).values().next().value?.ping();
+
 export function onForwardFailure(pod: PodName, listener: Listener): Disposable {
   const listeners = listenersOf(pathOf(pod)).add(listener);
   return { [Symbol.dispose]: () => void listeners.delete(listener) };
@@ -66,6 +72,7 @@ function openRoute(server: ApiServer, pod: PodName, port: number): Route {
       opened() {
         opening.delete(tunnel);
         spare.add(tunnel);
+        openTo(pathOf(pod)).add(tunnel);
         match();
         setTimeout(() => spare.has(tunnel) && tunnel.close(), spareMs);
       },
@@ -77,6 +84,7 @@ function openRoute(server: ApiServer, pod: PodName, port: number): Route {
         }),
       closed(reason) {
         spare.delete(tunnel);
+        openTo(pathOf(pod)).delete(tunnel);
         if (reason !== undefined) {
           failure = {
             reason: `Kubernetes does not forward to ${pod.name}: ${reason}`,

@@ -10,6 +10,8 @@ import { reasonIn } from './api.ts';
 export interface Tunnel {
   /** Once it is open. It ends with the client. */
   carry(client: Socket): void;
+  /** Ends when the runtime of the node has answered, whatever etcd does, or when the tunnel closes. */
+  ping(): Promise<void>;
   close(): void;
 }
 
@@ -60,6 +62,14 @@ export function openTunnel(server: ApiServer, path: string, on: TunnelEvents): T
   });
   return {
     close,
+    ping: () =>
+      new Promise((resolve) => {
+        const end = (): void => {
+          socket.off('pong', end).off('close', end);
+          resolve();
+        };
+        socket.on('pong', end).on('close', end).ping();
+      }),
     carry(given) {
       client = given.once('close', close).on('drain', () => socket.resume());
       given.on('data', (chunk: Buffer) => {

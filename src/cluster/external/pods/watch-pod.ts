@@ -4,17 +4,18 @@ import { sleep } from '../../../lib/wait.ts';
 import type { Output } from '../../member-log.ts';
 import { findPod, pathOf, type PodName, send } from './api.ts';
 import { etcdStatusOf } from './etcd-container.ts';
-import { onForwardFailure } from './forward.ts';
+import { onForwardFailure, pingPod } from './forward.ts';
 import type { Pod } from './objects.ts';
 
 const lookEveryMs = 500;
+const pingsWithinMs = 2000;
 /** The kubelet reports the end of a pod a moment after its connections broke. */
 const reportedWithinMs = 3000;
 
 export interface PodWatch {
   /** Gets the pod twice a second. */
   readonly look: (pod: Pod | undefined) => Promise<void>;
-  /** The API server, through which every request to etcd goes, has been slow or away for this long. */
+  /** The way that every request to etcd takes has been slow or away for this long. */
   readonly stalled: (lastedMs: number) => void;
   /** Ends the run, because drill cannot tell any more what etcd does. */
   readonly fail: (error: DrillError) => void;
@@ -48,6 +49,8 @@ export function watchPod(where: PodName, { look, stalled, fail }: PodWatch): Asy
   const watch = async (): Promise<void> => {
     while (!signal.aborted) {
       askedMs = performance.now();
+      // The node of a pod may die, too, and never answer.
+      await Promise.race([pingPod(where), pause(pingsWithinMs, undefined, { ref: false })]);
       const pod = await findPod(where);
       const tookMs = performance.now() - askedMs;
       if (tookMs > lookEveryMs) stalled(tookMs + lookEveryMs);
