@@ -22,7 +22,7 @@ import { amount, visible } from '../lib/format.ts';
 import { settled } from '../run/cells.ts';
 import { everyBuiltIn, loadScenarios } from '../run/load-scenarios.ts';
 import { accessFlags, readEndpoints, readTargets } from './access.ts';
-import { findInPods, roleLines } from './attach/find-in-pods.ts';
+import { findInPods, podLines } from './attach/find-in-pods.ts';
 import { filesGiven, findOnHosts, type Found } from './attach/find-on-hosts.ts';
 import { outageLines } from './attach/outage-lines.ts';
 import { tableOf } from './attach/table.ts';
@@ -87,7 +87,7 @@ export default command({
     print([
       ...describe(members),
       ...possible(members, drills),
-      ...roleLines(members),
+      ...podLines(members),
       ...(lacksRoot ? ['', withoutRoot] : []),
       ...(obstacle === undefined ? [] : ['', `No drill runs at the moment. ${obstacle}`]),
     ]);
@@ -214,8 +214,8 @@ function possible(members: readonly SurveyedMember[], drills: readonly string[])
     `Drills  ${drills.join(', ')}`,
     ...(countVoters(members) >= 3 ? [] : ['        All others need more voting members.']),
     `Faults  ${faults.map(({ name }) => name).join(', ') || 'none'}`,
-    '        All others need a cluster that drill starts.',
     ...limitsOf(members, external).map((limit) => `        ${limit}.`),
+    '        All others need a cluster that drill starts.',
   ];
 }
 

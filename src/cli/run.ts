@@ -154,11 +154,16 @@ async function runOne(
         reporter.onEvent?.(event);
       },
     },
-    interrupt: interruptSignal(),
+    interrupt: interruptSignal(members && onExternal),
   });
   reporter.onDone?.();
   return exitCode;
 }
+
+const onExternal = {
+  doing: 'reverting faults, and waiting until the members are back',
+  left: '`drill fault heal --all --on FILE` reverts what is left',
+};
 
 /** Installs and starts nothing: this machine may be a member of the cluster. */
 async function prepareExternal(

@@ -123,6 +123,10 @@ async function replacesEmptied(pod: string): Promise<void> {
 describe('with TLS and flags, without a shell', () => {
   withShape('tls');
 
+  test.each(['latency', 'packet-loss'])('%s passes', async (name) => {
+    await perform('run', name, '--short', ...agreed);
+  });
+
   test('a label finds the same pods', async () => {
     const said = await perform('attach', 'k8s:tls', '--label', 'app=etcd');
     for (const pod of pods) expect(said).toContain(`${pod}.peers.tls.svc:2379`);

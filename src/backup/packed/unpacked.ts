@@ -92,5 +92,7 @@ async function saved(
       );
     await file.writeFile(chunk).catch(noRoom);
   }
+  if (sizeBytes === 0 && backup === standardInput)
+    throw new DrillError('Nothing came through the pipe. Check the command that writes to it.');
   return `/proc/${process.pid}/fd/${file.fd}`;
 }

@@ -30,8 +30,15 @@ export async function findInPods(cluster: string, given: PodFlags & AccessFlags)
   return { places, tls: filesGiven(given), user: given.user };
 }
 
+/** What is missing for faults and repairs in pods. */
+export function podLines(members: readonly SurveyedMember[]): string[] {
+  const lacksToolbox = members.some(({ pod }) => pod && pod.toolbox === undefined);
+  const note = '`replace`, `restore` and `rescue` need `--toolbox`, too: push it before an outage.';
+  return [...(lacksToolbox ? ['', note] : []), ...roleLines(members)];
+}
+
 /** The Role that would allow what rights exclude now. */
-export function roleLines(members: readonly SurveyedMember[]): string[] {
+function roleLines(members: readonly SurveyedMember[]): string[] {
   const missing = [...new Set(members.flatMap(({ missingRights = [] }) => missingRights))];
   const pods = members.flatMap(({ pod }) => pod ?? []);
   const [first] = pods;

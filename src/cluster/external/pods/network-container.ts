@@ -16,7 +16,8 @@ export const networkContainer = (pod: PodName): Ephemeral => ({
     // A capability has no effect for another user.
     runAsUser: 0,
     runAsNonRoot: false,
-    capabilities: { drop: ['ALL'], add: ['NET_ADMIN'] },
+    // Delay and loss are verified with pings, which many runtimes allow only with NET_RAW.
+    capabilities: { drop: ['ALL'], add: ['NET_ADMIN', 'NET_RAW'] },
   },
 });
 
