@@ -3,7 +3,7 @@ import { type IncomingMessage, request as plainRequest } from 'node:http';
 import { request as secureRequest } from 'node:https';
 import { text } from 'node:stream/consumers';
 import { quoted } from '../../../lib/advice.ts';
-import { DrillError, messageOf } from '../../../lib/errors.ts';
+import { codeOf, DrillError, messageOf } from '../../../lib/errors.ts';
 import { parseJson } from '../../../lib/parse-json.ts';
 import { apiServerOf, contextFlag } from './api-server.ts';
 import type { Pod, StatefulSet } from './objects.ts';
@@ -83,7 +83,8 @@ export const readAnswer = (response: IncomingMessage): Promise<string> =>
   text(response).catch(noAnswer);
 
 function noAnswer(error: unknown): never {
-  throw new ApiError(`Kubernetes does not answer: ${messageOf(error)}.`);
+  const reason = codeOf(error) === 'ABORT_ERR' ? ' in time' : `: ${messageOf(error)}`;
+  throw new ApiError(`Kubernetes does not answer${reason}.`);
 }
 
 /** The message in a refusal. */
