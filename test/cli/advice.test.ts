@@ -75,7 +75,7 @@ test('every command that messages build from values is accepted as it stands', a
 test('detects a command that would be refused', async () => {
   const [line = ''] = wholeCommands('advice`backup --on ${file} --into ${folder}`');
   expect(await refusal(line)).toContain('There is no flag `--into`');
-  expect(await refusal('rehearse')).toContain('needs `FILE`');
+  expect(await refusal('rehearse')).toContain('needs `FILE|FOLDER`');
 });
 
 test('messages do not put values into commands without quotes', () => {
@@ -114,7 +114,7 @@ const foreign = new Set(
     'peer-cert-allowed-cn peer-cert-allowed-hostname peer-client-cert-file raft-read-timeout log-outputs log-format',
     'experimental-enable-lease-checkpoint max-request-bytes snapshot-catchup-entries cors peer-trusted-ca-file',
     'max-wals max-snapshots backend-batch-limit backend-batch-interval max-txn-ops max-concurrent-streams enable-grpc-gateway',
-    'datastore-endpoint help host host-whitelist learner peer-client-cert-auth physical recover-skip-hash-check server ulimit version',
+    'cascade datastore-endpoint help host host-whitelist learner peer-client-cert-auth physical recover-skip-hash-check server ulimit version',
   ].flatMap((line) => line.split(' ')),
 );
 

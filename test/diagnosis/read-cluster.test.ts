@@ -78,7 +78,7 @@ test('a load balancer is not enough if the announced addresses do not work from 
   });
   const { address } = balancer;
   await expect(readCluster([{ member: address, address }])).rejects.toThrow(
-    /^The cluster answers, but this machine reaches no member by .* 127\.0\.0\.1:1 .*port-forward/,
+    /^The cluster answers, but this machine reaches no member by .* 127\.0\.0\.1:1 .*attach k8s:/,
   );
 });
 
