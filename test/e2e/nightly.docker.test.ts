@@ -62,6 +62,6 @@ test('by the manual, a backup goes into restic, comes back through a pipe and pa
   rmSync(env.RESTIC_REPOSITORY, { recursive: true });
   await expect(run(rehearse)).rejects.toMatchObject({ exitCode: 3 });
   expect(webhook.told).toEqual([
-    { text: expect.stringContaining('The snapshot /dev/stdin is empty') },
+    { text: expect.stringContaining('Nothing came through the pipe') },
   ]);
 });
