@@ -7,7 +7,7 @@ import { setCopy, standardInput } from './content-path.ts';
 import { packerOf } from './packers.ts';
 
 /** Twice the largest database that etcd recommends. */
-export const mostUnpackedBytes = 16 * 2 ** 30;
+const mostUnpackedBytes = 16 * 2 ** 30;
 
 /** Says nothing about the backup. */
 export class NoRoomToUnpack extends DrillError {}

@@ -42,7 +42,7 @@ function scratchOf(sizeBytes: number) {
 
 let scratch = scratchOf(1 << 16);
 
-/** Part of every word, so that nobody can prepare keys that collide. */
+/** A random seed, mixed into every word, so that colliding keys cannot be crafted. */
 const secret = randomInt(2 ** 30);
 const { imul } = Math;
 const [c1, c2, c3, c4] = [0x239b961b, 0xab0e9789 | 0, 0x38b34ae5, 0xa1e38b93 | 0];

@@ -71,7 +71,7 @@ function refuseScript(): never {
   );
 }
 
-/** The image may have no shell, so each call is a container of its own. */
+/** The image may have no shell, so each call starts a new container. */
 async function runTool({ etcd, image }: StatefulPod, command: readonly string[]): Promise<string> {
   const { where } = etcd;
   const name = await startEphemeral(where, { ...like(etcd), purpose: 'tool', image, command });

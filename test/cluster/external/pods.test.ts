@@ -2,10 +2,11 @@ import { describe, expect, test } from 'vitest';
 import { parseClusterFile } from '../../../src/cluster/external/cluster-file.ts';
 import { findEtcdContainer } from '../../../src/cluster/external/pods/etcd-container.ts';
 import { hasNoData, loggedStart } from '../../../src/cluster/external/pods/logged-start.ts';
-import type { Container, Pod } from '../../../src/cluster/external/pods/objects.ts';
+import type { Container, Pod, StatefulSet } from '../../../src/cluster/external/pods/objects.ts';
 import { filesOf } from '../../../src/cluster/external/pods/pod-files.ts';
 import { readVariables } from '../../../src/cluster/external/pods/pod-variables.ts';
 import type { EtcdPod } from '../../../src/cluster/external/pods/read-pod.ts';
+import { hasPendingUpdate } from '../../../src/cluster/external/pods/stateful-set.ts';
 import { whyNotSurvive } from '../../../src/cluster/external/pods/would-lose.ts';
 import { withFlags } from '../../../src/etcd/settings.ts';
 import { temporaryFolder, written } from '../../fixtures/snapshots.ts';
@@ -115,6 +116,27 @@ test('only the listed keys of a Secret are files', async () => {
     undefined,
   ]);
 });
+
+test.for([
+  ['old', 0, true],
+  ['new', 0, false],
+  ['old', 2, false],
+] as const)(
+  'a pod of the %s revision, with the partition %i, would change: %s',
+  ([revision, partition, changes]) => {
+    const set: StatefulSet = {
+      metadata: { name: 'etcd', uid: '2' },
+      spec: {
+        replicas: 3,
+        podManagementPolicy: 'Parallel',
+        updateStrategy: { rollingUpdate: { partition } },
+      },
+      status: { updateRevision: 'new' },
+    };
+    const metadata = { name: 'etcd-1', uid: '1', labels: { 'controller-revision-hash': revision } };
+    expect(hasPendingUpdate(set, { ...pod, metadata })).toBe(changes);
+  },
+);
 
 test('an exporter is not taken for etcd', () => {
   const exporter = { name: 'etcd-exporter', image: 'etcd-exporter:1', args: ['--host', 'etcd'] };

@@ -83,7 +83,7 @@ export const runningIn = (pod: Pod | undefined, purpose: Ephemeral['purpose']): 
 export const execWords = (pod: PodName, container: string, ...command: readonly string[]) =>
   kubectl(pod, 'exec', '-i', pod.name, '-c', container, '--', ...command);
 
-/** It gets the end of its input when drill ends. In a session of its own, so that Ctrl-C does not reach it. */
+/** Its input closes when drill exits. It runs detached, so that Ctrl-C does not reach it. */
 export function runInPod(pod: PodName, container: string, ...command: string[]): ChildProcess {
   const [program, ...words] = execWords(pod, container, ...command);
   return spawn(program, words, { detached: true });

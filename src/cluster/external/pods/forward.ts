@@ -26,7 +26,7 @@ export function onForwardFailure(pod: PodName, listener: Listener): Disposable {
 
 /**
  * Leads connections of this process to a pod: those to its IP address, and to every name that begins with its own, as
- * `etcd-0.etcd.shop.svc` does. Each has a tunnel of its own, so the next one finds a pod that was replaced.
+ * `etcd-0.etcd.shop.svc` does. Each connection opens a new tunnel, so clients reconnect to a replaced pod.
  */
 export async function forwardPorts(pod: PodName, podIp: string | undefined): Promise<void> {
   const server = await apiServerOf(pod.context);

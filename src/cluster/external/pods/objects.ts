@@ -4,7 +4,6 @@ export interface Metadata {
   readonly name: string;
   readonly uid: string;
   readonly labels?: Readonly<Record<string, string>>;
-  readonly annotations?: Readonly<Record<string, string>>;
   readonly deletionTimestamp?: string;
   readonly ownerReferences?: readonly Owner[];
 }
@@ -20,7 +19,6 @@ export interface Pod {
   readonly spec: PodSpec;
   readonly status: {
     readonly podIP?: string;
-    readonly hostIP?: string;
     readonly conditions?: readonly {
       readonly type: string;
       readonly status: string;
@@ -133,7 +131,6 @@ interface Item {
 export interface ContainerStatus {
   readonly name: string;
   readonly containerID?: string;
-  readonly restartCount: number;
   readonly state: ContainerState;
   readonly lastState?: ContainerState;
 }

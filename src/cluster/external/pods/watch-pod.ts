@@ -78,7 +78,7 @@ async function keepsRunning(where: PodName): Promise<boolean> {
   return runningId(await findPod(where)) === before;
 }
 
-/** The container in which etcd runs, and which nobody has asked to end. */
+/** The id of the running etcd container, unless the pod is being deleted. */
 function runningId(pod: Pod | undefined): string | undefined {
   const status = etcdStatusOf(pod);
   return status?.state.running && !pod?.metadata.deletionTimestamp ? status.containerID : undefined;
