@@ -2,8 +2,10 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { drill } from '../fixtures/drill.ts';
 import { drawCase } from '../fixtures/rescue/cases.ts';
-import { crashCluster, judgeBackup, tryCase } from '../fixtures/rescue/try-case.ts';
+import { judgeBackup } from '../fixtures/rescue/judge-backup.ts';
+import { crashCluster, tryCase } from '../fixtures/rescue/try-case.ts';
 
 const output = mkdtempSync(join(tmpdir(), 'drill-rescue-'));
 let crash = '';
@@ -29,6 +31,13 @@ test.for([
   const tried = await tryCase(crash, drawCase(seed));
   expect(tried).toMatchObject({ exitCode, problems: [] });
   expect(tried.writes).toBeGreaterThan(500);
+});
+
+test('the judge of these cases finds the writes that watchers missed in the backup', async () => {
+  const words = ['rescue', 'm1', 'm2', 'm4', '--to', join(output, 'backups'), '--json'];
+  const { stdout } = await drill(words, { cwd: join(crash, 'crashed') });
+  const judged = await judgeBackup(JSON.parse(stdout).path, crash, { unwatched: 100 });
+  expect(judged).toMatchObject({ lost: 0, wrong: [] });
 });
 
 test('the judge of these cases rejects the backup from before the crash', async () => {
