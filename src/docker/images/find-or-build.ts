@@ -36,6 +36,7 @@ export function imageLabels(recipeKey: string): Record<string, string> {
 export async function findImage(engine: Engine, recipeKey: string): Promise<string | undefined> {
   // One label: Podman finds nothing by two.
   const filters = { label: [`${labels.recipe}=${recipeKey}`] };
-  const [image] = await engine.docker.listImages({ filters });
-  return image?.Id;
+  const images = await engine.docker.listImages({ filters });
+  // An image that is built from it inherits the label.
+  return images.toSorted((a, b) => a.Created - b.Created)[0]?.Id;
 }

@@ -1,8 +1,9 @@
 import { Readable } from 'node:stream';
+import { setTimeout } from 'node:timers/promises';
 import { pack } from 'tar-stream';
 import { expect, test } from 'vitest';
 import { connectEngine } from '../../../src/docker/connect-engine.ts';
-import { findOrBuild, imageLabels } from '../../../src/docker/images/find-or-build.ts';
+import { findImage, findOrBuild, imageLabels } from '../../../src/docker/images/find-or-build.ts';
 import { importImage } from '../../../src/docker/images/import-image.ts';
 import { printSteps } from '../../../src/docker/setup/print-steps.ts';
 
@@ -30,6 +31,18 @@ test('tries again after a failed build', async () => {
   await expect(broken).rejects.toThrow('no');
   const id = await findOrBuild({ engine, announce }, recipe, () => emptyImage(recipe.key));
   await engine.docker.getImage(id).remove();
+});
+
+test('does not take a later image for it, such as one that a user has built from it', async () => {
+  const key = `test:${crypto.randomUUID()}`;
+  const own = await emptyImage(key);
+  await setTimeout(1100); // Docker lists the time of creation in seconds.
+  const later = await emptyImage(key);
+  try {
+    expect(await findImage(engine, key)).toBe(own);
+  } finally {
+    for (const id of [later, own]) await engine.docker.getImage(id).remove();
+  }
 });
 
 function emptyImage(key: string): Promise<string> {
