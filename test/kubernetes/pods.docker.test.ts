@@ -51,6 +51,12 @@ const ephemeralContainers = (): Promise<string> =>
 const valueOn = (pod: string, key: string): Promise<string> =>
   etcd.etcdctl(pod, 'get', key, '--print-value-only');
 
+const create = (namespace: string, ...items: object[]) =>
+  execa('kubectl', ['-n', namespace, 'create', '-f', '-'], {
+    env: cluster.env,
+    input: JSON.stringify({ apiVersion: 'v1', kind: 'List', items }),
+  });
+
 async function findings(): Promise<{ code: string; member?: string; commands?: string[] }[]> {
   const { stdout } = await drill(['diagnose', '--quick', '--json', ...on], options());
   return JSON.parse(stdout).findings;
@@ -118,6 +124,15 @@ async function replacesEmptied(pod: string): Promise<void> {
   await perform('replace', pod, ...on, '--yes');
   expect(await valueOn(pod, '/shop/cart')).toBe('three apples');
   await perform('diagnose', '--quick', ...on);
+}
+
+/** Changes the container of the pods from this number on. */
+async function rollOut(fields: object, partition: number): Promise<void> {
+  const template = { spec: { containers: [{ name: 'etcd', ...fields }] } };
+  const spec = { template, updateStrategy: { rollingUpdate: { partition } } };
+  await etcd.kubectl('patch', 'statefulset', 'etcd', '-p', JSON.stringify({ spec }));
+  await etcd.kubectl('rollout', 'status', 'statefulset/etcd');
+  for (const pod of pods) await until(pod, 120_000, () => etcd.etcdctl(pod, 'endpoint', 'health'));
 }
 
 describe('with TLS and flags, without a shell', () => {
@@ -290,6 +305,23 @@ describe('with a password and a start script', () => {
     expect(await exits(1, 'upgrade', 'check', '--to', '3.4.37', ...on)).toContain('3.4.37');
   });
 
+  test('`--secret` names another login', async () => {
+    await etcd.etcdctl('etcd-0', 'user', 'add', 'ops:sesame');
+    await etcd.etcdctl('etcd-0', 'user', 'grant-role', 'ops', 'root');
+    const secret = (name: string, password: string) => ({
+      apiVersion: 'v1',
+      kind: 'Secret',
+      metadata: { name },
+      stringData: { username: 'ops', password },
+    });
+    await create('password', secret('ops', 'sesame'), secret('outdated', 'barley'));
+    await perform('attach', 'k8s:password/etcd', '--secret', 'ops', '--save', 'ops.yaml');
+    await perform('backup', '--on', 'ops.yaml', '--to', 'by ops');
+    const said = await exits(3, 'attach', 'k8s:password/etcd', '--secret', 'outdated');
+    expect(said).toContain('ops');
+    expect(said).not.toContain('barley');
+  });
+
   test('a game day stops a member, while a probe uses the forwards', async () => {
     const probe = {
       run: 'for url in $(echo $DRILL_ENDPOINTS | tr , " "); do curl -fsm 2 $url/readyz && exit; done; false',
@@ -325,8 +357,7 @@ describe('with a password and a start script', () => {
       { name: 'KUBERNETES_SERVICE_PORT', value: port },
     );
     container.image = image;
-    const input = JSON.stringify({ apiVersion: 'v1', kind: 'List', items });
-    await execa('kubectl', ['-n', 'password', 'create', '-f', '-'], { env: cluster.env, input });
+    await create('password', ...items);
     await etcd.kubectl('create', 'job', 'tonight', '--from=cronjob/etcd-backup');
     const phase = await until('the job', 180_000, async () => {
       const phases = await etcd.kubectl(
@@ -366,25 +397,72 @@ describe('with configuration files, parts of volumes and ordered pods', () => {
 
   test('a pod with an emptied volume is named and replaced', () => replacesEmptied('etcd-0'));
 
-  test('a restore brings back the backup', async () => {
+  test('a restore that was killed while all pods were stopped is finished by the same command', async () => {
     await etcd.etcdctl('etcd-0', 'del', '/shop/cart');
-    await perform('restore', 'backups', ...on, '--yes');
+    const restore = ['restore', 'backups', ...on, '--yes'];
+    await using killed = startDrill(restore, options());
+    await until('all pods to be stopped', 180_000, async () => {
+      const set = await etcd.kubectl('get', 'pods', '-o', 'jsonpath={..spec.containers[0].image}');
+      return set.split('#stopped-by-drill').length > pods.length || undefined;
+    });
+    killed.signal('SIGKILL');
+    await killed.ended;
+    await perform(...restore);
     for (const pod of pods) expect(await valueOn(pod, '/shop/cart')).toBe('three apples');
+  });
+
+  test('a policy against the stop excludes it, and the repairs', async () => {
+    const metadata = { name: 'valid-images' };
+    const apiVersion = 'admissionregistration.k8s.io/v1';
+    const rule = {
+      apiGroups: [''],
+      apiVersions: ['v1'],
+      operations: ['UPDATE'],
+      resources: ['pods'],
+    };
+    const validations = [{ expression: "object.spec.containers.all(c, !c.image.contains('#'))" }];
+    const policy = { matchConstraints: { resourceRules: [rule] }, validations };
+    const binding = { policyName: metadata.name, validationActions: ['Deny'] };
+    const objects = [
+      { apiVersion, kind: 'ValidatingAdmissionPolicy', metadata, spec: policy },
+      { apiVersion, kind: 'ValidatingAdmissionPolicyBinding', metadata, spec: binding },
+    ];
+    await create('file', ...objects);
+    try {
+      await until('the policy to apply', 60_000, async () => {
+        const said = await perform('attach', 'k8s:file/etcd');
+        return said.includes('Faults  evict, kill\n') || undefined;
+      });
+      expect(await exits(3, 'replace', 'etcd-2', ...on, '--yes')).toContain('a policy in file');
+    } finally {
+      for (const { kind } of objects) await cluster.kubectl('delete', kind, metadata.name);
+    }
+  });
+
+  test('attach names the cause if etcd listens only on the address of its pod', async () => {
+    const urls = ['listen', 'advertise'].map((kind) => `--${kind}-client-urls=http://$(IP):2379`);
+    const env = [{ name: 'IP', valueFrom: { fieldRef: { fieldPath: 'status.podIP' } } }];
+    await create('file', {
+      apiVersion: 'v1',
+      kind: 'Pod',
+      metadata: { name: 'alone', labels: { app: 'alone' } },
+      spec: { containers: [{ name: 'etcd', image: images.bare, command: ['etcd', ...urls], env }] },
+    });
+    await etcd.kubectl('wait', '--for=condition=Ready', '--timeout=2m', 'pod/alone');
+    expect(await exits(3, 'attach', 'k8s:file', '--label', 'app=alone')).toContain('Add 127.0.0.1');
+    await etcd.kubectl('delete', 'pod', 'alone');
+  });
+
+  test('ordered pods that wait for a quorum are not killed together', async () => {
+    const readinessProbe = { httpGet: { path: '/readyz', port: 4001 }, periodSeconds: 2 };
+    await rollOut({ readinessProbe }, 0);
+    const words = ['fault', 'inject', 'kill', '--target', 'etcd-0,etcd-1', '--for', '1s'];
+    expect(await exits(3, ...words, ...agreed)).toContain('one member at a time');
   });
 
   test('a pod with a hook that may remove its member is not touched', async () => {
     const lifecycle = { preStop: { exec: { command: ['/opt/prestop.sh'] } } };
-    const template = { spec: { containers: [{ name: 'etcd', lifecycle }] } };
-    const updateStrategy = { rollingUpdate: { partition: 2 } };
-    await etcd.kubectl(
-      'patch',
-      'statefulset',
-      'etcd',
-      '-p',
-      JSON.stringify({ spec: { template, updateStrategy } }),
-    );
-    await etcd.kubectl('rollout', 'status', 'statefulset/etcd');
-    await until('etcd-2', 120_000, () => etcd.etcdctl('etcd-2', 'endpoint', 'health'));
+    await rollOut({ lifecycle }, 2);
     for (const words of [
       ['run', 'kill', ...agreed],
       ['run', 'drain', ...agreed],
