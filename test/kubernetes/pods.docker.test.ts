@@ -250,6 +250,7 @@ describe('with TLS and flags, without a shell', () => {
     expect(await attach()).toContain(
       'Faults  partition, delay, loss, reset, flapping, evict, kill, stop',
     );
+    await perform('fault', 'inject', 'delay', '--target', 'etcd-0', '--for', '1s', ...agreed);
     await cluster.kubectl(
       'label',
       'namespace',
@@ -258,8 +259,9 @@ describe('with TLS and flags, without a shell', () => {
     );
     const guarded = await attach();
     await cluster.kubectl('label', 'namespace', 'tls', 'pod-security.kubernetes.io/enforce-');
-    expect(guarded).toContain('Faults  evict, kill, stop');
+    expect(guarded).toContain('Faults  evict, kill\n');
     expect(guarded).toContain('NET_ADMIN');
+    expect(guarded).toContain('lists the container of a network fault');
   });
 
   test('a restore needs a paused operator, and its undo brings the newer data back', async () => {

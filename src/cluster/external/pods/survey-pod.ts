@@ -52,7 +52,13 @@ async function whyNoNetworkFaults({ where, pod }: EtcdPod): Promise<string | und
 
 export async function whyNoStop({ where, pod }: EtcdPod): Promise<string | undefined> {
   if (await isAccepted(forbidStart(where, pod, true))) return undefined;
-  return `a policy in ${where.namespace} refuses the invalid image with which drill stops etcd`;
+  const refusal = `a policy in ${where.namespace} refuses the invalid image with which drill stops etcd`;
+  const hadNetworkFaults = pod.spec.ephemeralContainers?.some(({ securityContext }) =>
+    securityContext?.capabilities?.add?.includes('NET_ADMIN'),
+  );
+  return hadNetworkFaults
+    ? `${refusal}. Pod Security does that while a pod lists the container of a network fault: relax it again, or evict the pod`
+    : refusal;
 }
 
 async function flawsOfSuccessor({ where, pod, container }: EtcdPod) {
