@@ -6,6 +6,7 @@ import { ranOutOfMemory } from '../../docker/out-of-memory.ts';
 import { openAdmin } from '../../etcd/admin.ts';
 import { openClient } from '../../etcd/client.ts';
 import { DrillError } from '../../lib/errors.ts';
+import { retryWithin } from '../../lib/wait.ts';
 import type { JournalEventOf } from '../../record/journal/events.ts';
 import { outOfMemory } from '../../record/journal/recorded-run.ts';
 import type { Guardian } from '../guardian.ts';
@@ -46,6 +47,7 @@ export interface MemberContext {
 const stopGraceS = 10;
 const lookEveryMs = 500;
 const exitNoticedMs = 1000;
+const freezesWithinMs = 2000;
 const renewed = 'renewed';
 
 /** An etcd container that exists already. */
@@ -234,7 +236,8 @@ export async function createMember(
     },
     async pause() {
       const sinceMs = nowMs();
-      await act('pause', () => unlessDone(container.pause()));
+      // On a busy host with cgroup v1, runc sometimes gives up and leaves it to its caller to try again.
+      await act('pause', () => retryWithin(freezesWithinMs, () => unlessDone(container.pause())));
       if (await isUp()) become('paused', { sinceMs });
     },
     async resume() {
