@@ -1,6 +1,6 @@
 import { createReadStream } from 'node:fs';
 import { open } from 'node:fs/promises';
-import type { Transform } from 'node:stream';
+import { pipeline, type Transform } from 'node:stream';
 import { createGunzip, createZstdDecompress } from 'node:zlib';
 import { amount } from '../../lib/format.ts';
 
@@ -43,7 +43,9 @@ async function* through(
   path: string,
   create: (options: { chunkSize: number }) => Transform,
 ): AsyncGenerator<Buffer, void> {
-  yield* createReadStream(path, { highWaterMark: chunkSize }).compose(create({ chunkSize }));
+  const packed = createReadStream(path, { highWaterMark: chunkSize });
+  // The reader gets every error from the last stream. `compose` may miss that of a truncated file.
+  yield* pipeline(packed, create({ chunkSize }), () => undefined);
 }
 
 async function* unzip(path: string): AsyncGenerator<Buffer, void> {

@@ -1,3 +1,4 @@
+import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { existsSync, globSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { resolve } from 'node:path';
@@ -36,6 +37,15 @@ test.for(Object.entries(packed))(
       code: 3,
       message: expect.stringContaining(path),
     });
+  },
+);
+
+test.for(Object.entries({ gzip: gzipSync, zstd: zstdCompressSync }))(
+  'names a large file of %s that lacks its end',
+  async ([, pack]) => {
+    using folder = temporaryFolder();
+    const path = written(folder.path, pack(randomBytes(2e6).toString('hex')).subarray(0, -1000));
+    await expect(unpacked(path)).rejects.toThrow(`Could not unpack ${path}`);
   },
 );
 
