@@ -1,9 +1,9 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { globSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { drill } from '../fixtures/drill.ts';
-import { drawCase } from '../fixtures/rescue/cases.ts';
+import { drawCase, members } from '../fixtures/rescue/cases.ts';
 import { judgeBackup } from '../fixtures/rescue/judge-backup.ts';
 import { crashCluster, tryCase } from '../fixtures/rescue/try-case.ts';
 
@@ -33,11 +33,24 @@ test.for([
   expect(tried.writes).toBeGreaterThan(500);
 });
 
-test('the judge of these cases finds the writes that watchers missed in the backup', async () => {
-  const words = ['rescue', 'm1', 'm2', 'm4', '--to', join(output, 'backups'), '--json'];
-  const { stdout } = await drill(words, { cwd: join(crash, 'crashed') });
-  const judged = await judgeBackup(JSON.parse(stdout).path, crash, { unwatched: 100 });
-  expect(judged).toMatchObject({ lost: 0, wrong: [] });
+describe('with authentication, and no release named', () => {
+  let ended: Awaited<ReturnType<typeof drill>>;
+  beforeAll(async () => {
+    const words = ['rescue', ...members, '--to', join(output, 'backups')];
+    ended = await drill(words, { cwd: join(crash, 'crashed') });
+  });
+
+  test('the backup is in doubt, but members with whole files are to be started', () => {
+    expect(ended.exitCode).toBe(2);
+    expect(ended.stdout).toContain('may deny what its release allowed');
+    expect(ended.stdout).toContain('Next: start them');
+  });
+
+  test('the judge of these cases finds writes in it that watchers missed', async () => {
+    const [saved = ''] = globSync(join(output, 'backups/*.db'));
+    const judged = await judgeBackup(saved, crash, { unwatched: 100 });
+    expect(judged).toMatchObject({ lost: 0, wrong: [] });
+  });
 });
 
 test('the judge of these cases rejects the backup from before the crash', async () => {

@@ -85,7 +85,9 @@ test.for(['3.4.23', '3.5.35', '3.6.16', '3.7.5'])('etcd %s replays its log', asy
   // Without its manifest, the point in time looks like the newest backup.
   rmSync(join(cwd, `${past.path}.json`));
   rmSync(join(cwd, 'm1/member/snap/db'));
-  const fromBackup = await rescue('--to', 'backups');
+  const guessed = await drill(['rescue', 'm1', '--json', '--to', 'backups'], { cwd });
+  const fromBackup = JSON.parse(guessed.stdout) as Rescued;
+  expect(fromBackup.doubts).toEqual([{ code: 'other-release', version }]);
   expect(await contentOf(fromBackup)).toMatchObject(whole);
   expect(fromBackup.manifest.rescued?.database).toMatch(
     version === '3.4.23' ? /-r2(?:3)?\.db$/ : /-r2\.db$/,

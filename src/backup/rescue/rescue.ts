@@ -72,7 +72,7 @@ export function rescue(
     const isSettled = past !== undefined && isCommitted(applied, witnesses);
     // From a backup of before a restore, the entries would make other revisions than they did on the members.
     const isProven = agreedRevision > route.base.revision;
-    const doubts = route.doubts
+    const doubts = [...route.doubts, ...doubtsAboutRelease(place.etcd, applied, summary)]
       .filter(({ code }) => !isSettled || !aboutTheEnd.has(code))
       .filter(({ code }) => !isProven || code !== 'unproven-backup');
     surroundings.signal?.throwIfAborted();
@@ -81,6 +81,14 @@ export function rescue(
     return { ...saved, doubts, ...(past && { past: past.summary }) };
   });
 }
+
+/** etcd checks permissions when it applies an entry, and releases of one minor version differ in that. */
+const doubtsAboutRelease = (
+  { isGuess, version }: Etcd,
+  { entries }: Replay,
+  { authEnabled }: SnapshotSummary,
+): Doubt[] =>
+  isGuess && authEnabled && entries.length > 0 ? [{ code: 'other-release', version }] : [];
 
 const isCommitted = ({ entries }: Replay, witnesses: readonly Database[]): boolean =>
   entries

@@ -26,8 +26,10 @@ export function nextLines(
   const better = doubts.find((doubt) => doubt.code === 'other-backup');
   if (better && better.revision > manifest.revision)
     return [`Next, if you find nothing better: ${advice`restore ${better.path} --on ${on}`}`];
-  if (doubts.length > 0) return [`Next, if you find nothing better: ${restore}`];
   const { sound, broken, isMajority } = startable(examined);
+  // Members that start apply their logs with their own release.
+  if (doubts.some(({ code }) => code !== 'other-release' || !isMajority))
+    return [`Next, if you find nothing better: ${restore}`];
   if (!isMajority) return [`Next: ${restore}`];
   const moved = copies.filter(({ name, member }) => {
     const stored = manifest.members.find((each) => each.name === name)?.peerUrls;

@@ -38,6 +38,8 @@ function doubtText(doubt: Doubt): string {
       return 'Writes may be missing: `--force-new-cluster` dropped the last entries of a member. If you have the folders from before, rescue those.';
     case 'unproven-backup':
       return `Writes may be missing: the cluster began with a restore, and the log does not show that ${doubt.name} is from after that. Add more members, or a later backup.`;
+    case 'other-release':
+      return `Writes may be missing: the cluster has authentication, and etcd ${doubt.version} may deny what its release allowed. Name that release with \`--etcd\` or \`--etcd-program\`.`;
     case 'v2-data':
       return 'The keys of the v2 API are missing: no backup can contain them.';
     case 'histories': {

@@ -8,6 +8,8 @@ export type Doubt =
       readonly code: 'histories';
       readonly histories: readonly { readonly names: readonly string[]; readonly last: number }[];
     }
+  /** This release replayed, and may have denied a request that the members allowed. */
+  | { readonly code: 'other-release'; readonly version: string }
   /** A founding member never started in this history, so it may be a new one of the others. */
   | { readonly code: 'began-anew' }
   /** A member without its log helped to elect a leader that dropped entries of `others`. */

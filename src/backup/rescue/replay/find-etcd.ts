@@ -12,14 +12,14 @@ import type { Replay } from './data-folder.ts';
 import { ownRelease, type Release, versionLine } from './own-release.ts';
 
 /** The etcd that applies entries: a program of this machine, or an image. */
-export type Etcd =
-  | { readonly kind: 'program'; readonly path: string; readonly version: string }
-  | {
-      readonly kind: 'image';
-      readonly engine: Engine;
-      readonly reference: string;
-      readonly version: string;
-    };
+export type Etcd = (
+  | { readonly kind: 'program'; readonly path: string }
+  | { readonly kind: 'image'; readonly engine: Engine; readonly reference: string }
+) & {
+  readonly version: string;
+  /** Neither the members nor the user have named this release. */
+  readonly isGuess?: boolean;
+};
 
 export interface EtcdChoice {
   /** As in `--etcd`. */
@@ -42,22 +42,20 @@ export async function findEtcd(replay: Replay, choice: EtcdChoice): Promise<Etcd
   const local = image === undefined ? await programInPath(minor) : undefined;
   const own =
     image === undefined ? await ownRelease(choice.members, minor, choice.warn) : undefined;
-  if (local && (own === undefined || own.version === local.version)) return local;
+  if (local && own?.version === local.version) return local;
+  if (local && own === undefined) return { ...local, isGuess: true };
   const found = await findEngine({ env: process.env });
   const exact = own && found.state !== 'none' && (await imageOfRelease(found.engine, own, choice));
   if (exact) return exact;
-  if (own)
-    choice.warn(
-      `etcd ${own.version} is not at hand, so another release replays. If the cluster has authentication, name its own with \`--etcd\` or \`--etcd-program\`.`,
-    );
-  if (local) return local;
+  if (local) return { ...local, isGuess: true };
   // This may be the host of a real cluster, where drill installs nothing.
   if (found.state === 'none')
     throw new DrillError(
       `${found.slow ?? 'No Docker Engine is running on this machine.'} Name a program of etcd 3.${minor} with \`--etcd-program FILE\`, or copy the folders to a machine with Docker.`,
     );
   const { reference, version } = await imageFor(found.engine, minor, choice);
-  return requireRecent({ kind: 'image', engine: found.engine, reference, version }, minor);
+  const isGuess = image === undefined && version !== own?.version;
+  return requireRecent({ kind: 'image', engine: found.engine, reference, version, isGuess }, minor);
 }
 
 /** The lowest minor version that reads the database and all entries; 0 if they do not tell. */
