@@ -62,7 +62,7 @@ export async function unattended(
   await attempt(async () => {
     const webhook = readWebhook(flags, env);
     if (webhook === undefined || code() === exitCode.held) return;
-    const causes = [result.cause ?? [], problems].flat().join(' ').replaceAll(/\s+/g, ' ');
+    const causes = inOneLine([result.cause ?? [], problems].flat().join('\n'));
     const text = `The ${job} of etcd on ${hostname()} ended with exit code ${code()}: ${causes}`;
     const problem = await sendText(webhook, 'the webhook', text, env);
     if (problem !== undefined) throw new DrillError(`The failure was not reported: ${problem}.`);
@@ -70,6 +70,10 @@ export async function unattended(
   if (end.status === 'rejected') throw end.reason;
   return code();
 }
+
+/** Each line ends as a sentence. */
+const inOneLine = (text: string): string =>
+  text.replaceAll(/(?<![.:?\s])\n/g, '. ').replaceAll(/\s+/g, ' ');
 
 const failureOf = (error: unknown): JobResult => ({
   exitCode: error instanceof DrillError ? error.code : exitCode.couldNotRun,

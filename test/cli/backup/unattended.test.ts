@@ -9,7 +9,7 @@ import { temporaryFolder, written } from '../../fixtures/snapshots.ts';
 import { startWebhook } from '../../fixtures/webhook.ts';
 
 const succeed = async () => ({ exitCode: 0, snapshot: { sizeBytes: 4096, revision: 7 } });
-const fail = () => Promise.reject(new DrillError('m3 differs.\n  Run diagnose.', 1));
+const fail = () => Promise.reject(new DrillError('m3 differs\n  Run diagnose.', 1));
 
 const valuesIn = (path: string): Record<string, number> =>
   Object.fromEntries(
