@@ -8,8 +8,10 @@ import { Maintenance, SnapshotResponseSchema } from './proto/etcd_pb.js';
 import { encoded } from './requests.ts';
 import { openStream, type RpcStream } from './stream.ts';
 
+/** etcd sends parts of 32 KiB. They are joined, because each write costs more than a copy. */
+const joinedBytes = 1 << 20;
 /** The stream is paused while this much is not consumed. */
-const heldBytes = 1 << 20;
+const heldBytes = 4 * joinedBytes;
 
 /**
  * Streams a member's snapshot: the database file followed by its SHA-256. Throws `EtcdError`, also if
@@ -33,11 +35,12 @@ async function* streamOnce(
   idleMs: number,
 ): AsyncGenerator<Uint8Array, CallFailure | undefined> {
   const { path, framed } = encoded(Maintenance.method.snapshot, {});
-  let chunks: Uint8Array[] = [];
+  const chunks: Uint8Array[] = [];
   let held = 0;
   let end: { readonly failure: CallFailure | undefined } | undefined;
   let news = Promise.withResolvers<void>();
   let stream: RpcStream | undefined;
+  let silence: NodeJS.Timeout | undefined;
   const finish = (failure: CallFailure | undefined): void => {
     end ??= { failure };
     news.resolve();
@@ -50,7 +53,8 @@ async function* streamOnce(
         chunks.push(blob);
         held += blob.byteLength;
         if (held > heldBytes) stream?.pause();
-        news.resolve();
+        if (held >= joinedBytes) news.resolve();
+        silence?.refresh();
       },
       onEnd: finish,
     });
@@ -61,17 +65,16 @@ async function* streamOnce(
   };
   try {
     while (true) {
-      const taken = chunks;
-      chunks = [];
-      held = 0;
-      // Joined, because each write costs more than a copy.
-      if (taken.length > 0) yield Buffer.concat(taken);
-      if (chunks.length > 0) continue;
-      if (end !== undefined) return end.failure;
-      stream?.resume();
-      const timer = setTimeout(idle, idleMs);
-      await news.promise.finally(() => clearTimeout(timer));
+      silence = setTimeout(idle, idleMs);
+      await news.promise;
+      clearTimeout(silence);
+      silence = undefined;
       news = Promise.withResolvers<void>();
+      const ended = end;
+      held = 0;
+      stream?.resume();
+      if (chunks.length > 0) yield Buffer.concat(chunks.splice(0));
+      if (ended !== undefined) return ended.failure;
     }
   } finally {
     withdraw();

@@ -49,13 +49,17 @@ export async function tarOf(path: string, name: string, mode = 0o600): Promise<R
     const handle = await open(path);
     const { size } = await handle.stat();
     const tar = pack();
-    const source = createReadStream(path, { fd: handle, end: Math.max(0, size - 1) });
+    const source = createReadStream(path, {
+      fd: handle,
+      end: Math.max(0, size - 1),
+      highWaterMark: 1 << 20,
+    });
     // Fails if the file has become shorter.
     pipeline(source, tar.entry({ name, size, mode }), (error) => {
       if (error) tar.destroy(error);
       else tar.finalize();
     });
-    return Readable.from(tar);
+    return Readable.from(tar, { objectMode: false });
   } catch (error) {
     throw new DrillError(
       `Cannot read ${path}: ${messageOf(error)}. Check the path and its permissions.`,
