@@ -65,12 +65,13 @@ async function verifyRow({ drill, etcdutl }: Setting, file: string): Promise<Row
 }
 
 const bump = '--bump-revision=1000000000';
+const token = '--token=drill-bench';
 
 async function restoreRow({ drill, etcdutl, folder, addresses }: Setting, file: string) {
   const usual = [`--data-dir=${join(folder, 'usual')}`, bump, '--mark-compacted'];
   const other = await measure([etcdutl, 'snapshot', 'restore', file, ...usual]);
   const member = `--member=m1=http://${addresses.peer}=${join(folder, 'restored')}`;
-  const words = [member, bump, `--etcdutl=${etcdutl}`, '--yes'];
+  const words = [member, bump, token, `--etcdutl=${etcdutl}`, '--yes'];
   const own = await measure([...drill, 'restore', file, ...words]);
   return timeRow('restore / etcdutl snapshot restore', own, other, 1.3);
 }
@@ -79,7 +80,7 @@ async function restoreVerifyRow(setting: Setting, file: string): Promise<Row> {
   const { etcd, folder, addresses } = setting;
   await using _ = await startMember(etcd, join(folder, 'restored'), addresses);
   const words = ['verify', file, bump, `--endpoints=${addresses.client}`];
-  return await againstEarlier(setting, 'restore verify', ['restore', ...words]);
+  return await againstEarlier(setting, 'restore verify', ['restore', ...words], [token]);
 }
 
 function rehearseRow(setting: Setting, file: string): Promise<Row> {
@@ -87,8 +88,14 @@ function rehearseRow(setting: Setting, file: string): Promise<Row> {
   return againstEarlier(setting, 'rehearse', words);
 }
 
-async function againstEarlier({ drill, earlier }: Setting, title: string, words: string[]) {
-  const own = await measure([...drill, ...words]);
+/** `newFlags` are those that drill advises, and the earlier one lacks. */
+async function againstEarlier(
+  { drill, earlier }: Setting,
+  title: string,
+  words: string[],
+  newFlags: string[] = [],
+) {
+  const own = await measure([...drill, ...words, ...newFlags]);
   const other = await measure([...earlier, ...words]);
   return timeRow(`${title} / ${earlierCommit}`, own, other, 0.5);
 }

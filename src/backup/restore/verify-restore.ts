@@ -16,6 +16,7 @@ import { notComparable } from './not-comparable.ts';
 import { requireOneNewCluster } from './one-new-cluster.ts';
 import { withoutLearners } from './refuse-unfit.ts';
 import { restoredRevision } from './restored-revision.ts';
+import { restoredIds } from './running-members.ts';
 import { staleMembers } from './stale-members.ts';
 import { hashedWithinMs, newestOf, sameHash } from './same-hash.ts';
 import { compareAccess, requireSameState } from './same-state.ts';
@@ -54,6 +55,13 @@ export interface VerifiedRestore {
   readonly alarms: readonly Alarm[];
 }
 
+interface HowRestored {
+  readonly bump?: number;
+  /** The cluster token of the restore, if it is known. */
+  readonly token?: string | undefined;
+  readonly skipHashCheck?: boolean;
+}
+
 /**
  * Compares every key of a restored cluster with the backup, and its members with each other. Writes
  * since the restore do not matter, but a compaction does. Throws a `DrillError`: exit code 1 if they
@@ -62,17 +70,17 @@ export interface VerifiedRestore {
 export async function verifyRestore(
   path: string,
   endpoints: readonly [EtcdClient, ...EtcdClient[]],
-  { bump = 0, ...options }: { readonly bump?: number; readonly skipHashCheck?: boolean } = {},
+  { bump = 0, token, ...options }: HowRestored = {},
 ): Promise<VerifiedRestore> {
-  return compareRestored(await verifyBackup(path, options), endpoints, bump);
+  return compareRestored(await verifyBackup(path, options), endpoints, bump, token);
 }
 
-/** The same for a backup that was verified before. `restoredIds` are those that the restore gave its members, if they are known. */
+/** The same for a backup that was verified before. */
 export async function compareRestored(
   backup: VerifiedBackup,
   endpoints: readonly [EtcdClient, ...EtcdClient[]],
   bump: number,
-  restoredIds: readonly string[] = [],
+  token?: string,
 ): Promise<VerifiedRestore> {
   const { voters: clients, ...cluster } = await requireOneNewCluster(endpoints, backup);
   const { summary } = backup;
@@ -104,7 +112,9 @@ export async function compareRestored(
     );
   // These requests add entries, so a restore that fails above must not get them: it would pass after some tries.
   await requireSameState(clients);
-  for (const each of clients) await refuseStaleMembers(each, running, restoredIds);
+  const ids =
+    token === undefined ? [] : restoredIds(await answerOf(client, admin.memberList()), token);
+  for (const each of clients) await refuseStaleMembers(each, running, ids);
   const alarms = await answerOf(client, admin.alarms(answeredWithinMs));
   const version = backup.manifest?.etcdVersion ?? summary.clusterVersion;
   const formerMembers = withoutLearners(membersOf(backup), version).length;
@@ -129,12 +139,12 @@ export async function compareRestored(
 async function refuseStaleMembers(
   client: EtcdClient,
   version: string,
-  restoredIds: readonly string[],
+  restored: readonly { readonly id: string }[],
 ): Promise<void> {
   const { member } = client.target;
   // Only the restored log has such an id, so the member has started with it. That saves a snapshot of each.
   const { memberId } = await answerOf(client, openAdmin(client).status(answeredWithinMs));
-  if (restoredIds.includes(memberId)) return;
+  if (restored.some(({ id }) => id === memberId)) return;
   const stale = await staleMembers(client, version).catch((error: unknown) => {
     if (error instanceof EtcdError) throw notComparable(client, error);
     throw new DrillError(

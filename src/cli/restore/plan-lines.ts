@@ -79,7 +79,7 @@ export function doneLines(
       ? []
       : [`Next: restore ${others} with the commands of the plan, unless that is done.`]),
     `${others === '' ? 'Next' : 'Then'}: ${ofRoot}start all members${quotaText(summary)}, and run${summary.authEnabled ? ', as a user with the role `root`,' : ''}`,
-    `  ${program()} restore verify ${quoted(plan.snapshot)} --endpoints HOST:PORT,…${verifyFlags(plan.members.length, summary)}`,
+    `  ${program()} restore verify ${quoted(plan.snapshot)} --endpoints HOST:PORT,… --token ${plan.token}${verifyFlags(plan.members.length, summary)}`,
   ];
 }
 

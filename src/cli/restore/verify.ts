@@ -24,6 +24,7 @@ export default command({
       help: 'Expect the revision to be raised by N',
       otherwise: 'found in the cluster',
     },
+    token: flag.text('TOKEN', 'Name the token of the plan, which saves a snapshot of each voter'),
     'skip-hash-check': skipHashCheck,
     'new-addresses': flag.switch('Allow one member where the backup lists several'),
     wait: { kind: 'duration', help: 'First wait this long for every member to start' },
@@ -50,6 +51,7 @@ export default command({
     if (first === undefined) throw new Error('a list of endpoints was empty');
     try {
       const proof = await verifyRestore(path, [first, ...others], {
+        token: flags.token,
         skipHashCheck: flags['skip-hash-check'],
         ...(bump !== undefined && { bump }),
       });

@@ -1,4 +1,3 @@
-import { restoredIds } from '../../backup/restore/running-members.ts';
 import { compareRestored } from '../../backup/restore/verify-restore.ts';
 import type { VerifiedBackup } from '../../backup/take/verify-backup.ts';
 import { openClient } from '../../etcd/client.ts';
@@ -30,7 +29,8 @@ export function compareStep(members: readonly Site[], restore: Compared): Step {
   const { path, isRaw, databaseBytes } = backup.summary;
   const verify = [
     `${access.program} restore verify ${quoted(path)} --on ${quoted(access.file ?? '')}`,
-    `--bump-revision ${plan.bump} --wait ${durationText(startsWithinMs(databaseBytes))}`,
+    `--bump-revision ${plan.bump} --token ${tokenOf(plan)}`,
+    `--wait ${durationText(startsWithinMs(databaseBytes))}`,
     ...(isRaw ? ['--skip-hash-check'] : []),
     ...(plan.members.length === 1 ? ['--new-addresses'] : []),
   ];
@@ -63,7 +63,7 @@ async function compare(members: readonly Site[], restore: Compared): Promise<Ste
       backup,
       [first, ...others],
       plan.bump,
-      restoredIds(plan.members, tokenOf(plan)).map(({ id }) => id),
+      tokenOf(plan),
     );
     const where = notAsked.length === 0 ? 'every member' : amount(members.length, 'member');
     const summary = `${count(keys)} of ${amount(backup.summary.keys, 'key')} match on ${where}`;

@@ -20,6 +20,7 @@ import {
 } from '../../../src/etcd/proto/etcd_pb.js';
 import { verifiedLines } from '../../../src/cli/restore/verify.ts';
 import { sameHash } from '../../../src/backup/restore/same-hash.ts';
+import { restoredIds } from '../../../src/backup/restore/running-members.ts';
 import { compareRestored, verifyRestore } from '../../../src/backup/restore/verify-restore.ts';
 import { openSnapshot } from '../../../src/backup/snapshot/open-snapshot.ts';
 import { liveKeys } from '../../../src/backup/snapshot/revisions.ts';
@@ -400,9 +401,12 @@ test('rejects a database with members that the cluster does not list, since 3.6'
 
 test('takes no snapshot of a member that has its id from the restored log', async () => {
   const backup = { summary: await openSnapshot(snapshot) };
-  const stale = await member('m1', { version: '3.7.3', ids: [1n], latest: 10n });
-  await expect(compareRestored(backup, [stale], 0, ['2'])).rejects.toThrow('does not list');
-  expect(await compareRestored(backup, [stale], 0, ['1'])).toMatchObject({ keys: 191 });
+  const peerUrls = ['http://127.0.0.1:2380'];
+  const memberId = BigInt(`0x${restoredIds([{ peerUrls }], 'of-the-plan')[0]?.id}`);
+  const state = { version: '3.7.3', memberId, ids: [memberId], peerURLs: peerUrls, latest: 10n };
+  const stale = await member('m1', state);
+  await expect(compareRestored(backup, [stale], 0, 'another')).rejects.toThrow('does not list');
+  expect(await compareRestored(backup, [stale], 0, 'of-the-plan')).toMatchObject({ keys: 191 });
 });
 
 test('is inconclusive if it cannot store a snapshot', async () => {

@@ -123,7 +123,7 @@ test('says to restore the other hosts before anything starts, and to raise the q
   );
   const raw = doneLines({ plan, summary: { ...summary, isRaw: true }, probed: [] }, () => 112);
   expect(raw.at(-1)).toMatch(/ restore verify .* --skip-hash-check$/);
-  expect(done(112).at(-1)).not.toMatch(/--skip-hash-check/);
+  expect(done(112).at(-1)).toMatch(new RegExp(` --token ${plan.token}$`));
   const locked = { ...summary, authEnabled: true };
   expect(doneLines({ plan, summary: locked, probed: [] }, () => 112).at(-2)).toContain(
     'role `root`',
