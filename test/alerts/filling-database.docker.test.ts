@@ -38,7 +38,7 @@ const cases: Record<string, string> = {
   'avg(SIZE) > 1e8': 'quarter third one-third earlier full',
 };
 
-test('a real Prometheus tells at which sizes a rule fires', async () => {
+test('a real Prometheus tells at which sizes a rule fires', { tags: ['long'] }, async () => {
   const named = (text: string): string =>
     text
       .replaceAll('SIZE', 'etcd_mvcc_db_total_size_in_bytes')

@@ -39,18 +39,22 @@ const cases: Record<string, string> = {
   'up == 0 and scrape_duration_seconds': always,
 };
 
-test('a real Prometheus tells in which lasting outages a rule is silent', async () => {
-  let scrapes = 0;
-  await using prometheus = await scrapingPrometheus((member) =>
-    member === 'm2' && [2, 3, 4].includes((scrapes += 1))
-      ? undefined
-      : 'etcd_server_has_leader 1\n',
-  );
-  for (const [expr, expected] of Object.entries(cases)) {
-    const silent = await silentOutages(prometheus.url, expr, prometheus.range);
-    const firing = (['none', 'one', 'two', 'all', 'only-up'] as const).filter(
-      (each) => !silent.includes(each),
+test(
+  'a real Prometheus tells in which lasting outages a rule is silent',
+  { tags: ['long'] },
+  async () => {
+    let scrapes = 0;
+    await using prometheus = await scrapingPrometheus((member) =>
+      member === 'm2' && [2, 3, 4].includes((scrapes += 1))
+        ? undefined
+        : 'etcd_server_has_leader 1\n',
     );
-    expect.soft(firing.join(' '), expr).toBe(expected);
-  }
-});
+    for (const [expr, expected] of Object.entries(cases)) {
+      const silent = await silentOutages(prometheus.url, expr, prometheus.range);
+      const firing = (['none', 'one', 'two', 'all', 'only-up'] as const).filter(
+        (each) => !silent.includes(each),
+      );
+      expect.soft(firing.join(' '), expr).toBe(expected);
+    }
+  },
+);

@@ -13,7 +13,8 @@ test('the main drills exist', () => {
 
 test.each(main)('$name --short passes', (drill) => expectPass(drill));
 
-test('an upgrade from one Debian release to the next passes', () =>
-  expectPass({ name: 'rolling-upgrade' }, '--set', 'from=3.4.23', '--set', 'to=3.5.16'));
+test('an upgrade from one Debian release to the next passes', { tags: ['long'] }, () =>
+  expectPass({ name: 'rolling-upgrade' }, '--set', 'from=3.4.23', '--set', 'to=3.5.16'),
+);
 
 test.each(controls)('$name --control fails the checks it names', expectControlFails);

@@ -166,24 +166,28 @@ test('a killed member starts again after `kill -9` of drill', async () => {
   await drill(['clean', run.name]);
 });
 
-test('`fault heal --all` starts the member that drill stopped, and no other', async () => {
-  const [byDrill = '', byHand = ''] = containers;
-  const flags = ['--target', memberName('etcd1'), '--for', '60s', '--yes', '--without-backup'];
-  await using fault = startDrill(['fault', 'inject', 'kill', '--on', file, ...flags]);
-  await until('the fault', 60_000, () => fault.says('verified') || undefined);
-  // As if its machine were out of reach.
-  fault.signal('SIGSTOP');
-  await docker(['kill', byHand]);
-  const { exitCode, stdout, stderr } = await drill(['fault', 'heal', '--all', '--on', file]);
-  const count = await running();
-  await docker(['start', byHand]);
-  expect(exitCode, stderr).toBe(0);
-  expect(stdout.split('\n').slice(0, 2)).toEqual([
-    `${byDrill}: started`,
-    `${byHand}: stopped, but not by drill. If it should run: \`docker start ${byHand}\``,
-  ]);
-  expect(count).toBe(2);
-});
+test(
+  '`fault heal --all` starts the member that drill stopped, and no other',
+  { tags: ['long'] },
+  async () => {
+    const [byDrill = '', byHand = ''] = containers;
+    const flags = ['--target', memberName('etcd1'), '--for', '60s', '--yes', '--without-backup'];
+    await using fault = startDrill(['fault', 'inject', 'kill', '--on', file, ...flags]);
+    await until('the fault', 60_000, () => fault.says('verified') || undefined);
+    // As if its machine were out of reach.
+    fault.signal('SIGSTOP');
+    await docker(['kill', byHand]);
+    const { exitCode, stdout, stderr } = await drill(['fault', 'heal', '--all', '--on', file]);
+    const count = await running();
+    await docker(['start', byHand]);
+    expect(exitCode, stderr).toBe(0);
+    expect(stdout.split('\n').slice(0, 2)).toEqual([
+      `${byDrill}: started`,
+      `${byHand}: stopped, but not by drill. If it should run: \`docker start ${byHand}\``,
+    ]);
+    expect(count).toBe(2);
+  },
+);
 
 /** A game day that stops a follower for a minute. */
 const plan = `name: A follower is down
@@ -195,8 +199,12 @@ stages: [{ fault: stop, target: follower, for: 60s, expect: Nothing }]
 `;
 
 const ends = 'a game day ends by %s, and the fault is reverted';
-test.for(['drill gameday stop', 'a dead runner'])(ends, endsBy);
-test.for(['Ctrl-C', 'a stop condition without data'])(ends, { tags: ['long'] }, endsBy);
+test.for(['a dead runner'])(ends, endsBy);
+test.for(['drill gameday stop', 'Ctrl-C', 'a stop condition without data'])(
+  ends,
+  { tags: ['long'] },
+  endsBy,
+);
 
 async function endsBy(way: string): Promise<void> {
   const path = join(folder.path, 'plan.yaml');

@@ -11,9 +11,7 @@ const pathIn = ({ stdout }: { stdout: string }): string => /^saved (\S+)/.exec(s
 
 test(
   'a member that has lost its cluster can be backed up, with the names of the silent members, and its raw database read',
-  {
-    timeout: 90_000,
-  },
+  { tags: ['long'], timeout: 90_000 },
   async () => {
     using folder = temporaryFolder();
     const { stdout: started } = await drill(['up', '--members', '4']);

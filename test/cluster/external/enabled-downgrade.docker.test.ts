@@ -5,7 +5,7 @@ import { openAdmin } from '../../../src/etcd/admin.ts';
 import { openClient } from '../../../src/etcd/client.ts';
 import { startSingleEtcd } from '../../fixtures/docker/single-etcd.ts';
 
-test('does not stop a member of 3.5 while a downgrade is enabled', async () => {
+test('does not stop a member of 3.5 while a downgrade is enabled', { tags: ['long'] }, async () => {
   await using etcd = await startSingleEtcd({ request: 'deb:trixie' });
   await using client = openClient({ member: 'm1', address: etcd.address });
   const members = await identifyMembers([{ target: client.target, container: etcd.containerId }]);

@@ -104,17 +104,21 @@ test.concurrent.for([
   ['/d', ['--volume=/d', '--tmpfs=/d/member/snap'], '/d/member/snap is on a tmpfs'],
   ['default.etcd', [], '/tmp/default.etcd is on a tmpfs'],
   ['/sbin/e', ['--tmpfs=/usr/sbin', '--volume=/sbin/e'], undefined],
-] as const)('follows links and `cd` to the data in %s, with %j', async ([folder, mounts, why]) => {
-  const db = `${folder}/member/snap/db`;
-  const line = `install -D /dev/null ${db}; exec ./etcd -c "$wait" --data-dir=${folder} 9<${db}`;
-  // As in BusyBox.
-  const oneLink = `echo '[ $# = 1 ] || [ $1 = -f ] && /bin/readlink "$@"' | install -D /dev/stdin /usr/local/bin/readlink && `;
-  await using started = await startedBy(line, oneLink, mounts);
-  const members = await started.survey();
-  await using machine = await started.machine();
-  expect(members[0]?.lacks.stop).toEqual(why && expect.stringContaining(why));
-  expect(machine?.lost).toEqual(members[0]?.lacks.stop);
-});
+] as const)(
+  'follows links and `cd` to the data in %s, with %j',
+  { tags: ['long'] },
+  async ([folder, mounts, why]) => {
+    const db = `${folder}/member/snap/db`;
+    const line = `install -D /dev/null ${db}; exec ./etcd -c "$wait" --data-dir=${folder} 9<${db}`;
+    // As in BusyBox.
+    const oneLink = `echo '[ $# = 1 ] || [ $1 = -f ] && /bin/readlink "$@"' | install -D /dev/stdin /usr/local/bin/readlink && `;
+    await using started = await startedBy(line, oneLink, mounts);
+    const members = await started.survey();
+    await using machine = await started.machine();
+    expect(members[0]?.lacks.stop).toEqual(why && expect.stringContaining(why));
+    expect(machine?.lost).toEqual(members[0]?.lacks.stop);
+  },
+);
 
 const inData = `install -D /dev/null /data/member/snap/db; exec ./etcd -c "$wait" --data-dir=/data 9</data/member/snap/db`;
 

@@ -64,27 +64,32 @@ test('a command that exceeds its limit is killed in the container', async () => 
     .toMatchObject({ code: 1 });
 });
 
-test('a revert waits for `drill fault heal`, and runs also when the undo has run or hangs', async () => {
-  const script = 'mkdir /tmp/only-one || exit 1; touch /tmp/running; sleep 2; rmdir /tmp/only-one';
-  const { session } = holder;
-  await registerUndo(session, { fault: 'i5', title: 'i5', script });
-  await using own = await openSession(holder.container, 'own');
-  await using other = await openSession(holder.container, 'other');
-  const byHand = other.must(revertNow('i5'), 20_000);
-  await expect.poll(() => fileExists('running'), { timeout: 30_000 }).toBe(true);
-  const revert = () => reverting('i5', [own], () => own.must(script));
-  await revert();
-  expect(await byHand).toBe('off i5 i5\n');
-  await revert();
+test(
+  'a revert waits for `drill fault heal`, and runs also when the undo has run or hangs',
+  { tags: ['long'] },
+  async () => {
+    const script =
+      'mkdir /tmp/only-one || exit 1; touch /tmp/running; sleep 2; rmdir /tmp/only-one';
+    const { session } = holder;
+    await registerUndo(session, { fault: 'i5', title: 'i5', script });
+    await using own = await openSession(holder.container, 'own');
+    await using other = await openSession(holder.container, 'other');
+    const byHand = other.must(revertNow('i5'), 20_000);
+    await expect.poll(() => fileExists('running'), { timeout: 30_000 }).toBe(true);
+    const revert = () => reverting('i5', [own], () => own.must(script));
+    await revert();
+    expect(await byHand).toBe('off i5 i5\n');
+    await revert();
 
-  const hangs = { fault: 'i6', title: 'i6', script: 'touch /tmp/hanging; exec sleep 8' };
-  await registerUndo(session, hangs);
-  const hanging = other.must(revertNow('i6'), 30_000);
-  await expect.poll(() => fileExists('hanging'), { timeout: 30_000 }).toBe(true);
-  await reverting('i6', [own], () => own.must('touch /tmp/i6', 8000));
-  expect(await fileExists('i6')).toBe(true);
-  await hanging;
-});
+    const hangs = { fault: 'i6', title: 'i6', script: 'touch /tmp/hanging; exec sleep 8' };
+    await registerUndo(session, hangs);
+    const hanging = other.must(revertNow('i6'), 30_000);
+    await expect.poll(() => fileExists('hanging'), { timeout: 30_000 }).toBe(true);
+    await reverting('i6', [own], () => own.must('touch /tmp/i6', 8000));
+    expect(await fileExists('i6')).toBe(true);
+    await hanging;
+  },
+);
 
 test('the lock applies only to commands of the injection', async () => {
   const { session } = holder;

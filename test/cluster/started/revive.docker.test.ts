@@ -89,7 +89,7 @@ test('starts the members that would come back, with their present flags', async 
   expect(await revival()).not.toBe(before);
 });
 
-test('a learner has started if it refuses the login', async () => {
+test('a learner has started if it refuses the login', { tags: ['long'] }, async () => {
   const disks = { data: smallestDiskBytes, cloneable: true };
   await using secured = await startPods({ members: 1, disks, auth: true }, { name: 'revive-auth' });
   const { cluster } = secured;

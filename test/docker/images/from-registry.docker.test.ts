@@ -146,19 +146,23 @@ test('rejects an unknown tag and an unreachable registry', async () => {
   );
 }, 30_000);
 
-test('gives up after 10 s if the registry does not answer', async () => {
-  const silent = createServer(() => {}).listen(0, '127.0.0.1');
-  await once(silent, 'listening');
-  const { port: silentPort } = silent.address() as AddressInfo;
-  try {
-    const reference = `127.0.0.1:${silentPort}/etcd:v3.7.5`;
-    await expect(resolve(`registry:${reference}`)).rejects.toThrow(
-      `etcd \`registry:${reference}\`: no answer from the registry within 10 s`,
-    );
-  } finally {
-    silent.close();
-  }
-}, 20_000);
+test(
+  'gives up after 10 s if the registry does not answer',
+  { tags: ['long'], timeout: 20_000 },
+  async () => {
+    const silent = createServer(() => {}).listen(0, '127.0.0.1');
+    await once(silent, 'listening');
+    const { port: silentPort } = silent.address() as AddressInfo;
+    try {
+      const reference = `127.0.0.1:${silentPort}/etcd:v3.7.5`;
+      await expect(resolve(`registry:${reference}`)).rejects.toThrow(
+        `etcd \`registry:${reference}\`: no answer from the registry within 10 s`,
+      );
+    } finally {
+      silent.close();
+    }
+  },
+);
 
 /** Pushes the engine's image of a version, removes the local tag, and returns the digest. */
 async function push(tag: string, version: string): Promise<string> {
