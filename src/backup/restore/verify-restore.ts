@@ -142,7 +142,7 @@ async function refuseStaleMembers(
   restored: readonly { readonly id: string }[],
 ): Promise<void> {
   const { member } = client.target;
-  // Only the restored log has such an id, so the member has started with it. That saves a snapshot of each.
+  // Only the restored log has such an id, so the member has started with it, and no snapshot is needed.
   const { memberId } = await answerOf(client, openAdmin(client).status(answeredWithinMs));
   if (restored.some(({ id }) => id === memberId)) return;
   const stale = await staleMembers(client, version).catch((error: unknown) => {

@@ -24,7 +24,7 @@ export default command({
       help: 'Expect the revision to be raised by N',
       otherwise: 'found in the cluster',
     },
-    token: flag.text('TOKEN', 'Name the token of the plan, which saves a snapshot of each voter'),
+    token: flag.text('TOKEN', 'Name the token of the plan, so that no snapshot is downloaded'),
     'skip-hash-check': skipHashCheck,
     'new-addresses': flag.switch('Allow one member where the backup lists several'),
     wait: { kind: 'duration', help: 'First wait this long for every member to start' },
