@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { chooseBump } from '../../backup/restore/choose-bump.ts';
 import { restoredRevision } from '../../backup/restore/restored-revision.ts';
 import { membersOf, type VerifiedBackup } from '../../backup/take/verify-backup.ts';
+import { withNewestData } from '../../diagnosis/data/newest.ts';
 import { canBump } from '../../etcd/restore-tool.ts';
 import { quorum } from '../../facts/quorum.ts';
 import { DrillError } from '../../lib/errors.ts';
@@ -15,7 +16,6 @@ import {
   plansIn,
   type Site,
   type Survey,
-  withNewestData,
 } from './survey.ts';
 
 export interface Wishes {

@@ -1,6 +1,7 @@
 import { takeBackup } from '../../backup/take/take-backup.ts';
 import { takeFromAny } from '../../backup/take/take-from-any.ts';
 import { targetNow } from '../../cluster/external/target-now.ts';
+import { withNewestData } from '../../diagnosis/data/newest.ts';
 import { awaitServing } from '../../etcd/await-serving.ts';
 import { type EtcdTarget, openClient } from '../../etcd/client.ts';
 import { EtcdError } from '../../etcd/error.ts';
@@ -15,7 +16,7 @@ import { isTimeout } from '../../lib/wait.ts';
 import { enterFolder } from '../data-folder.ts';
 import { refuse } from '../shell.ts';
 import { type Command, command, type Step } from '../step.ts';
-import { type Site, withNewestData } from './survey.ts';
+import type { Site } from './survey.ts';
 
 // What a restore and its undo have in common.
 

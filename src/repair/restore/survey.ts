@@ -122,22 +122,6 @@ export function requireReach({ sites, unreachable }: Survey, isStopped: boolean)
     );
 }
 
-/**
- * The members that answer with the newest data, the newest first: those that share its leader, or it alone. Having a
- * leader says little, because members on empty disks elect one.
- */
-export function withNewestData<T extends { readonly status?: MemberStatus | undefined }>(
-  members: readonly T[],
-): T[] {
-  const sorted = members
-    .filter(({ status }) => status)
-    .toSorted((a, b) => (b.status?.revision ?? 0) - (a.status?.revision ?? 0));
-  const leader = sorted[0]?.status?.leader;
-  return leader === undefined
-    ? sorted.slice(0, 1)
-    : sorted.filter(({ status }) => status?.leader === leader);
-}
-
 /** Every restore that a host knows of, the latest first. */
 export const plansIn = ({ sites }: Pick<Survey, 'sites'>): Plan[] =>
   sites
