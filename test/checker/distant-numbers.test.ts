@@ -15,6 +15,7 @@ describe.each([
   ['after a large bump', 5, 7, 1e10],
   ['after several bumps', 5, 3e9, 6e9],
   ['after bumps of 32 bits', 2 ** 32 + 5, 2 ** 33 + 5, 2 ** 34],
+  ['after two restores by drill', 5, 3.1e12 + 1, 3.2e12 + 1],
 ])('%s', (_, older, newer, revision) => {
   const [a, b] = [keyValue('a', newer), keyValue('b', older)];
   const initial = { revision, kvs: [a, b] };

@@ -95,8 +95,8 @@ export interface Database extends Position {
     readonly clientUrls: readonly string[];
     readonly isLearner: boolean;
   }[];
-  /** Its newest puts, newest first. The fraction of a revision is the place within a transaction. */
-  readonly puts: { readonly revisions: readonly number[]; readonly hashes: readonly number[] };
+  /** Its newest puts, newest first. `places` tell those of one transaction apart. */
+  readonly puts: Readonly<Record<'revisions' | 'places' | 'hashes', readonly number[]>>;
 }
 
 export interface DamagedDatabase {

@@ -55,19 +55,17 @@ export function headOf(name: string, path: string): Head {
   };
 }
 
-/** A revision with this fraction is still exact. */
-const placesPerRevision = 4096;
-
-/** They take 16 MB for each database. */
+/** They take 24 MB for each database. */
 const mostPuts = 1_000_000;
 
 /** Collects `Database.puts` from the revisions of a file. */
 export function putCollector() {
-  const puts = { revisions: [] as number[], hashes: [] as number[] };
+  const puts = { revisions: [] as number[], places: [] as number[], hashes: [] as number[] };
   const visit = ({ revision, place, isTombstone, kv }: StoredRevision): void => {
     if (puts.hashes.length === mostPuts) return;
-    if (isTombstone || kv.key.length === 0 || place >= placesPerRevision) return;
-    puts.revisions.push(revision + place / placesPerRevision);
+    if (isTombstone || kv.key.length === 0) return;
+    puts.revisions.push(revision);
+    puts.places.push(place);
     puts.hashes.push(hashOfPut(kv.key, kv.value));
   };
   return { puts, visit };

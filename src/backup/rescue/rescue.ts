@@ -159,14 +159,11 @@ async function verify(
     const isBehind = witness.index <= reachOf(applied) && witness.revision > summary.revision;
     if (differing || isBehind)
       throw new ReplayFailed(
-        `its result differs from ${witness.name} at revision ${Math.floor(differing?.revision ?? witness.revision)}`,
+        `its result differs from ${witness.name} at revision ${differing?.revision ?? witness.revision}`,
       );
   }
   const newest = witnesses.flatMap((witness) => [...sharedPuts(witness, { puts }).take(1)]);
-  return {
-    summary,
-    agreedRevision: Math.floor(Math.max(0, ...newest.map(({ revision }) => revision))),
-  };
+  return { summary, agreedRevision: Math.max(0, ...newest.map(({ revision }) => revision)) };
 }
 
 function tooEarly(routes: readonly Route[], until: number | undefined): DrillError {

@@ -68,6 +68,7 @@ function databaseAt(
     members,
     puts: {
       revisions: puts.map(([revision = 0]) => revision),
+      places: puts.map(() => 0),
       hashes: puts.map(([, hash = 0]) => hash),
     },
     ...more,

@@ -49,9 +49,19 @@ function search(length: number, isBefore: (at: number) => boolean): number {
 const includes = (sorted: Int32Array, hash: number): boolean =>
   sorted[search(sorted.length, (at) => (sorted[at] ?? 0) < hash)] === hash;
 
-function putAt({ puts: { revisions, hashes } }: Database, revision: number): number | undefined {
-  const found = search(revisions.length, (at) => (revisions[at] ?? 0) > revision);
-  return revisions[found] === revision ? hashes[found] : undefined;
+type Puts = Database['puts'];
+
+/** Above 0 if the put at `at` is newer than the one at this revision and place, and 0 if it is that one. */
+const comparePut = (
+  { revisions, places }: Puts,
+  at: number,
+  revision: number,
+  place: number,
+): number => (revisions[at] ?? 0) - revision || (places[at] ?? 0) - place;
+
+function putAt({ puts }: Database, revision: number, place: number): number | undefined {
+  const found = search(puts.hashes.length, (at) => comparePut(puts, at, revision, place) > 0);
+  return comparePut(puts, found, revision, place) === 0 ? puts.hashes[found] : undefined;
 }
 
 /** `outside`: the log lacks the last entry of the database. `unproven`: it may be from before a restore. */
@@ -110,10 +120,11 @@ export function disputeOf(
 ): { readonly other: string; readonly revision: number } | undefined {
   const others = all.filter((other) => other !== database);
   for (const rival of others.filter(({ isBackup }) => isBackup || !database.isBackup))
-    for (const { revision, own, other } of sharedPuts(database, rival)) {
+    for (const { revision, place, own, other } of sharedPuts(database, rival)) {
       if (own === other || (logged.has(own) && !logged.has(other))) continue;
-      const isOutvoted = !rival.isBackup && others.some((third) => putAt(third, revision) === own);
-      if (!isOutvoted) return { other: rival.name, revision: Math.floor(revision) };
+      const isOutvoted =
+        !rival.isBackup && others.some((third) => putAt(third, revision, place) === own);
+      if (!isOutvoted) return { other: rival.name, revision };
     }
   return undefined;
 }
@@ -122,8 +133,9 @@ export function disputeOf(
 export function* sharedPuts({ puts: own }: Database, { puts: other }: Pick<Database, 'puts'>) {
   let at = 0;
   for (const [index, revision] of own.revisions.entries()) {
-    while ((other.revisions[at] ?? 0) > revision) at += 1;
-    if (other.revisions[at] === revision)
-      yield { revision, own: own.hashes[index] ?? 0, other: other.hashes[at] ?? 0 };
+    const place = own.places[index] ?? 0;
+    while (comparePut(other, at, revision, place) > 0) at += 1;
+    if (comparePut(other, at, revision, place) === 0)
+      yield { revision, place, own: own.hashes[index] ?? 0, other: other.hashes[at] ?? 0 };
   }
 }

@@ -211,7 +211,7 @@ export const emptyDatabase: Database = {
   clusterVersion: '',
   version: '',
   members: [],
-  puts: { revisions: [], hashes: [] },
+  puts: { revisions: [], places: [], hashes: [] },
 };
 
 /** The last entry that a route applies. */
