@@ -1,6 +1,5 @@
 import { resolve } from 'node:path';
-import { backupPath } from '../backup/packed/content-path.ts';
-import { unpacked } from '../backup/packed/unpacked.ts';
+import { backupPath } from '../backup/packed/snapshot-source.ts';
 import { setFlagsFromString } from 'node:v8';
 import { isBeingDeleted } from '../backup/recover/being-deleted.ts';
 import { readCurrent } from '../backup/recover/current-keys.ts';
@@ -10,6 +9,7 @@ import { type LostKey, lostKeys, noLosses } from '../backup/recover/lost-keys.ts
 import { readChanges } from '../backup/recover/read-changes.ts';
 import { usedNamespaces } from '../backup/recover/namespaces.ts';
 import { writeBack } from '../backup/recover/write-back.ts';
+import { openBackup, type OpenedBackup } from '../backup/take/open-backup.ts';
 import { hasOtherHistory } from '../backup/take/other-history.ts';
 import { backupsIn } from '../backup/take/rotate.ts';
 import { findSplit } from '../etcd/split-cluster.ts';
@@ -165,8 +165,9 @@ async function recover(client: EtcdClient, given: Flags): Promise<number> {
   // Otherwise garbage takes more memory than the keys, and this often runs beside a member.
   setFlagsFromString('--semi-space-growth-factor=1');
   const prefix = Buffer.from(given.prefix);
-  await using _copy = given.from === undefined ? undefined : await unpacked(backupPath(given.from));
-  const { revision, keys, backup } = await earlierKeys(client, given, prefix);
+  await using from =
+    given.from === undefined ? undefined : await openBackup(backupPath(given.from));
+  const { revision, keys, backup } = await earlierKeys(client, from, given, prefix);
   const current = await readCurrent(client, prefix);
   const doubts = backup ? await requireSameKeyspace(client, backup, current, given) : [];
   for (const doubt of doubts) warnings.write(`drill: Warning: ${doubt}\n`);
@@ -204,15 +205,19 @@ async function recover(client: EtcdClient, given: Flags): Promise<number> {
 }
 
 /** The keys to compare with, from a backup or from an old revision. */
-async function earlierKeys(client: EtcdClient, given: Flags, prefix: Buffer) {
-  if (given.from !== undefined) {
-    const path = backupPath(given.from);
-    const { summary, manifest } = await verifyBackup(path, {
+async function earlierKeys(
+  client: EtcdClient,
+  from: OpenedBackup | undefined,
+  given: Flags,
+  prefix: Buffer,
+) {
+  if (from !== undefined) {
+    const { summary, manifest } = await verifyBackup(from, {
       skipHashCheck: given['skip-hash-check'],
     });
-    const { revision, members } = summary;
-    const backup = { path, revision, members, clusterId: manifest?.clusterId };
-    return { revision, keys: keysIn(path, prefix), backup };
+    const { path, copy, revision, members } = summary;
+    const backup = { path, copy, revision, members, clusterId: manifest?.clusterId };
+    return { revision, keys: keysIn(from, prefix), backup };
   }
   const revision = given.revision ?? 0;
   await countKeys(client, revision, prefix); // fails at once if it is compacted

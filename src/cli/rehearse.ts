@@ -1,5 +1,4 @@
 import { join } from 'node:path';
-import { unpacked } from '../backup/packed/unpacked.ts';
 import { chooseImage } from '../backup/rehearse/choose-image.ts';
 import { findNextMinor } from '../backup/rehearse/next-minor.ts';
 import { hasOnlyOwnKeys, onlyOwnKeys } from '../backup/rehearse/only-own-keys.ts';
@@ -7,7 +6,7 @@ import { rehearsalDrill, rehearsalSpec } from '../backup/rehearse/rehearsal-dril
 import { releaseOf } from '../backup/restore/release-of.ts';
 import { openSnapshot } from '../backup/snapshot/open-snapshot.ts';
 import { refuseNewer } from '../backup/snapshot/refuse-newer.ts';
-import { readManifest } from '../backup/take/manifest.ts';
+import { openBackup } from '../backup/take/open-backup.ts';
 import { withNetwork } from '../cluster/started/network.ts';
 import { ensureEngine } from '../docker/ensure-engine.ts';
 import { ensureToolbox } from '../docker/images/ensure-toolbox.ts';
@@ -80,12 +79,12 @@ async function run(flags: RehearseFlags): Promise<JobResult> {
     },
   );
   const announce = printSteps(process.stderr);
-  await using copies = new AsyncDisposableStack();
-  const snapshot = await announce('read the file', async () => {
-    copies.use(await unpacked(path));
-    return openSnapshot(path, { prefixDepth, skipHashCheck: flags['skip-hash-check'] });
+  await using opened = new AsyncDisposableStack();
+  const { snapshot, manifest } = await announce('read the file', async () => {
+    const backup = opened.use(await openBackup(path, flags.manifest));
+    const options = { prefixDepth, skipHashCheck: flags['skip-hash-check'] };
+    return { snapshot: await openSnapshot(backup, options), manifest: backup.manifest };
   });
-  const manifest = await readManifest(path, flags.manifest);
   requireRecent(path, manifest);
   const engine = withNetwork(await ensureEngine({ env: process.env, announce }), flags);
   const toolbox = await ensureToolbox({ engine, announce });

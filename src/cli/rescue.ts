@@ -1,5 +1,4 @@
-import { standardInput } from '../backup/packed/content-path.ts';
-import { unpacked } from '../backup/packed/unpacked.ts';
+import { standardInput } from '../backup/packed/snapshot-source.ts';
 import { copyCluster } from '../backup/rescue/copy-cluster.ts';
 import { findEtcd } from '../backup/rescue/replay/find-etcd.ts';
 import { examine, listDeletions, rescue, type Surroundings } from '../backup/rescue/rescue.ts';
@@ -103,9 +102,7 @@ async function perform(given: Given, work: string, signal: AbortSignal): Promise
   const sources = [...copies, ...folders];
   const revision = given.deletions ? 'oldest' : (until ?? Infinity);
   const backups = given.backup.map((path) => (path === '-' ? standardInput : path));
-  await using named = new AsyncDisposableStack();
-  for (const path of backups) named.use(await unpacked(path));
-  const examined = await examine(sources, [to, ...backups], revision, surroundings);
+  await using examined = await examine(sources, [to, ...backups], revision, surroundings);
   const members = memberRows(examined, new Map(copies.map(({ name, state }) => [name, state])));
   if (!given.json) say(...tableLines(members), '');
   if (given.deletions) {

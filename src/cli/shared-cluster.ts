@@ -9,7 +9,7 @@ import {
   whyForeign,
 } from '../backup/take/newest-backup.ts';
 import { backupsIfAny } from '../backup/take/rotate.ts';
-import { verifyBackup } from '../backup/take/verify-backup.ts';
+import { requireIntact } from '../backup/take/verify-backup.ts';
 import { readClusterFile } from '../cluster/external/cluster-file.ts';
 import { settingOf } from '../etcd/settings.ts';
 import { requireExternal } from '../cluster/external/guard-faults.ts';
@@ -205,7 +205,7 @@ export async function requireBackup(
     refuse(
       `The newest backup, ${path}, ends at revision ${manifest.revision}, but the cluster is at ${revision}: it began anew since, or is another one`,
     );
-  await verifyBackup(path);
+  await requireIntact(path);
   if (foreign === 'other-data')
     refuse(
       `The newest backup, ${path}, has other data than the cluster had at revision ${manifest.revision}: the cluster was rebuilt or restored since, or is another one`,

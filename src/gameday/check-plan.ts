@@ -3,6 +3,7 @@ import { dirname } from 'node:path';
 import { openSnapshot } from '../backup/snapshot/open-snapshot.ts';
 import { needsRoot } from '../backup/take/acknowledged.ts';
 import { oldestBackupMs, identityOf } from '../backup/take/newest-backup.ts';
+import { openBackup } from '../backup/take/open-backup.ts';
 import { backupsIfAny, type KeptBackup } from '../backup/take/rotate.ts';
 import {
   requireExternal,
@@ -167,7 +168,8 @@ async function backupProblem(
       return undefined;
     }
     const { path } = await requireNewest(rehearse, identityOf(running), running.length === 0);
-    const snapshot = await openSnapshot(path);
+    await using backup = await openBackup(path);
+    const snapshot = await openSnapshot(backup);
     await requireEtcd(etcd, snapshot);
     return undefined;
   } catch (error) {

@@ -5,7 +5,7 @@ import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import pTimeout from 'p-timeout';
-import { contentPath, copyOf } from '../backup/packed/content-path.ts';
+import { contentPath, type SnapshotSource } from '../backup/packed/snapshot-source.ts';
 import { runOnHost } from '../cluster/external/ssh.ts';
 import type { CommandResult, Session } from '../cluster/session.ts';
 import { quoted } from '../lib/advice.ts';
@@ -24,7 +24,7 @@ export interface Shell {
 interface Request {
   readonly script: string;
   /** A file of this machine, as its standard input. */
-  readonly input?: string;
+  readonly input?: SnapshotSource;
 }
 
 /** Root on a host. Without a session, its scripts can only be printed. */
@@ -70,9 +70,9 @@ export function programShell(name: string, words: readonly [string, ...string[]]
   };
 }
 
-function withInput(line: string, input: string): string {
-  const unpack = copyOf(input)?.command;
-  return unpack ? `${unpack.map(quoted).join(' ')} | ${line}` : `${line} <${quoted(input)}`;
+function withInput(line: string, input: SnapshotSource): string {
+  const unpack = input.copy?.command;
+  return unpack ? `${unpack.map(quoted).join(' ')} | ${line}` : `${line} <${quoted(input.path)}`;
 }
 
 /** Shell code that ends a script with a message. */

@@ -1,3 +1,4 @@
+import type { SnapshotSource } from '../backup/packed/snapshot-source.ts';
 import type { Verdict } from '../record/verdict.ts';
 import type { Shell } from './shell.ts';
 
@@ -27,7 +28,7 @@ export interface Command {
   readonly shell: Shell;
   readonly script: string;
   /** A file of this machine, as its standard input. */
-  readonly input?: string;
+  readonly input?: SnapshotSource;
   /** Default: a minute. */
   readonly withinMs?: number;
 }

@@ -38,7 +38,8 @@ export async function rescueData({
     const sources = await allSettled(
       members.map((member) => copyFiles(engine, member, join(work, member.name))),
     );
-    return rescue(await examine(sources, [to], Infinity, surroundings), { to }, surroundings);
+    await using examined = await examine(sources, [to], Infinity, surroundings);
+    return await rescue(examined, { to }, surroundings);
   });
   const { file, takenAt, revision, keys } = rescued.manifest;
   const doubts = rescued.doubts.map(({ code }) => code);

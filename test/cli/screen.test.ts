@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { verifyBackup } from '../../src/backup/take/verify-backup.ts';
 import { drill, drillHere } from '../fixtures/drill.ts';
 import { manifest } from '../fixtures/rehearsal.ts';
 import { goldenSnapshot, temporaryFolder, written } from '../fixtures/snapshots.ts';
+import { verifiedAt } from '../fixtures/verified-at.ts';
 
 test('an error shows terminal codes in a name as text', async () => {
   const { stderr } = await drillHere(['attach', 'a\u001B[2J\r.yaml']);
@@ -13,8 +13,7 @@ test('an error shows terminal codes in a name as text', async () => {
 test('`backup verify` shows terminal codes in the name of a member as text', async () => {
   using folder = temporaryFolder();
   const path = written(folder.path, goldenSnapshot());
-  const { sizeBytes, sha256, revision, keys, version, members } = (await verifyBackup(path))
-    .summary;
+  const { sizeBytes, sha256, revision, keys, version, members } = (await verifiedAt(path)).summary;
   const matching = {
     ...manifest,
     sizeBytes,

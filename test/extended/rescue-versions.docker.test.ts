@@ -3,13 +3,13 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { Deletions } from '../../src/backup/rescue/point-in-time.ts';
 import type { Rescued } from '../../src/backup/rescue/rescue.ts';
-import { verifyBackup } from '../../src/backup/take/verify-backup.ts';
 import { type EtcdClient, openClient } from '../../src/etcd/client.ts';
 import type { Request } from '../../src/record/history/operation.ts';
 import { docker } from '../fixtures/docker/docker.ts';
 import { startSingleEtcd } from '../fixtures/docker/single-etcd.ts';
 import { drill } from '../fixtures/drill.ts';
 import { temporaryFolder } from '../fixtures/snapshots.ts';
+import { verifiedAt } from '../fixtures/verified-at.ts';
 
 async function must(client: EtcdClient, request: Request) {
   const outcome = await client.perform(request, { deadlineMs: 30_000 });
@@ -62,7 +62,7 @@ test.for(['3.4.23', '3.5.35', '3.6.16', '3.7.5'])('etcd %s replays its log', asy
     expect({ exitCode, stderr }).toEqual({ exitCode: 0, stderr: '' });
     return JSON.parse(stdout) as T;
   };
-  const contentOf = async ({ path }: Rescued) => (await verifyBackup(join(cwd, path))).summary;
+  const contentOf = async ({ path }: Rescued) => (await verifiedAt(join(cwd, path))).summary;
   const whole = {
     revision: 27,
     keys: 3,

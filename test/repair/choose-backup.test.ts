@@ -56,7 +56,9 @@ test('names both backups if the newest one is damaged or truncated', async () =>
   const newest = backup(folder.path, 11);
   const both = (doubt: string) => new RegExp(`${nameOf(11)}, ${doubt}.* ${nameOf(10)}`);
   const choice = await chooseBackup(folder.path, [], nowMs);
-  await expect(choice.verify()).rejects.toThrow(both('cannot be restored'));
+  await expect(choice.verify(new AsyncDisposableStack())).rejects.toThrow(
+    both('cannot be restored'),
+  );
   truncateSync(newest, 2);
   await expect(chooseBackup(folder.path, [], nowMs)).rejects.toThrow(
     both('is missing or has another size'),

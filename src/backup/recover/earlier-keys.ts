@@ -1,9 +1,13 @@
 import type { StoredKeyValue } from '../../etcd/key-value.ts';
 import { startsWith } from '../../lib/starts-with.ts';
+import type { SnapshotSource } from '../packed/snapshot-source.ts';
 import { storedPages } from '../snapshot/stored-keys.ts';
 
 /** Reads the keys below `prefix` from a verified backup. */
-export async function* keysIn(path: string, prefix: Buffer): AsyncGenerator<StoredKeyValue, void> {
-  for await (const page of storedPages({ path }))
+export async function* keysIn(
+  backup: SnapshotSource,
+  prefix: Buffer,
+): AsyncGenerator<StoredKeyValue, void> {
+  for await (const page of storedPages(backup))
     yield* page.filter(({ key }) => startsWith(key, prefix));
 }

@@ -1,3 +1,4 @@
+import type { SnapshotSource } from '../packed/snapshot-source.ts';
 import type { CurrentKeys } from './current-keys.ts';
 import { lacksOlderKey } from './renamed-keys.ts';
 import { openAdmin } from '../../etcd/admin.ts';
@@ -6,8 +7,7 @@ import { EtcdError, needsLogin } from '../../etcd/error.ts';
 import { isProxy } from '../../etcd/is-proxy.ts';
 import { DrillError, exitCode } from '../../lib/errors.ts';
 
-interface Backup {
-  readonly path: string;
+interface Backup extends SnapshotSource {
   readonly revision: number;
   readonly members: readonly { readonly id: string }[];
   /** Undefined without a manifest. */

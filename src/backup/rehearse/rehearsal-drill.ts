@@ -132,7 +132,7 @@ async function restore(
 }
 
 function factsOfFile({ snapshot, manifest, quotaBytes }: RehearsalPlan): Partial<Rehearsal> {
-  const { prefixes, kubernetes: _, ...summary } = snapshot;
+  const { prefixes, kubernetes: _, copy: _copy, ...summary } = snapshot;
   return {
     snapshot: summary,
     manifest: manifest ?? null,
@@ -162,7 +162,7 @@ function prefixRows(
  */
 export async function askLive(
   endpoints: readonly EtcdTarget[],
-  backup: Pick<SnapshotSummary, 'path' | 'revision'>,
+  backup: Pick<SnapshotSummary, 'path' | 'copy' | 'revision'>,
   backupClusterId?: string,
 ): Promise<NonNullable<Rehearsal['live']>> {
   const reasons: string[] = [];

@@ -23,12 +23,12 @@ class MemberEnded extends DrillError {}
  */
 export async function restoreCluster(
   members: readonly Member[],
-  { path: snapshot, isRaw }: Pick<SnapshotSummary, 'path' | 'isRaw'>,
+  { path: snapshot, copy, isRaw }: Pick<SnapshotSummary, 'path' | 'copy' | 'isRaw'>,
   phase: Phase,
   signal: AbortSignal,
 ): Promise<void> {
   try {
-    await phase('restore', () => restoreFiles(members, { snapshot, isRaw }));
+    await phase('restore', () => restoreFiles(members, { snapshot, copy, isRaw }));
     signal.throwIfAborted();
     await startRestored(members, phase, signal);
   } catch (error) {

@@ -1,3 +1,4 @@
+import type { UnpackedCopy } from '../packed/snapshot-source.ts';
 /** What was read from the files of a cluster, as plain data. `judge` decides on nothing else. */
 export interface Evidence {
   readonly folders: readonly Folder[];
@@ -79,6 +80,8 @@ export interface Database extends Position {
   readonly name: string;
   /** Absent for the empty database with which a cluster begins. */
   readonly path?: string;
+  /** Where the bytes of a packed backup are. */
+  readonly copy?: UnpackedCopy | undefined;
   /** Only a backup has a checksum. */
   readonly isBackup: boolean;
   /** Grows with every change of the file. */

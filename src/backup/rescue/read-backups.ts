@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { DrillError, explained, ifForUser } from '../../lib/errors.ts';
 import { amount } from '../../lib/format.ts';
 import { packers } from '../packed/packers.ts';
-import { unpacked } from '../packed/unpacked.ts';
-import { type Manifest, readManifest } from '../take/manifest.ts';
+import type { Manifest } from '../take/manifest.ts';
+import { openBackup, type OpenedBackup } from '../take/open-backup.ts';
 import { verifyBackup } from '../take/verify-backup.ts';
 import { type Database, type Folder, isIntact, termAt } from './evidence.ts';
 import { type Head, headOf, putCollector } from './read-database.ts';
@@ -13,26 +13,30 @@ import { isReplayed } from './replay/guest.ts';
 interface Candidate extends Head {
   readonly manifest: Manifest | undefined;
   readonly takenMs: number;
+  /** A named backup stays open, because a pipe can be read only once. */
+  readonly opened?: OpenedBackup;
 }
 
 /**
  * Reads the backups that matter, newest first: the newest one of the cluster, and the newest one up to `revision` that
  * a log reaches, or else the oldest such one. `places` are files and folders; `warn` hears of damaged backups.
+ * They stay open until `held` is disposed.
  */
 export async function readBackups(
   places: readonly string[],
   folders: readonly Folder[],
   revision: number | 'oldest',
   warn: (message: string) => void,
+  held: AsyncDisposableStack,
 ): Promise<Database[]> {
   const candidates: Candidate[] = [];
   for (const place of new Set(places))
-    candidates.push(...(await candidatesIn(place, folders, warn)));
+    candidates.push(...(await candidatesIn(place, folders, warn, held)));
   candidates.sort((a, b) => b.takenMs - a.takenMs);
   const read = new Map<Candidate, Database | undefined>();
   const readFirstIntact = async (some: readonly Candidate[]): Promise<void> => {
     for (const candidate of some) {
-      if (!read.has(candidate)) read.set(candidate, await verified(candidate, warn));
+      if (!read.has(candidate)) read.set(candidate, await verified(candidate, warn, held));
       if (read.get(candidate)) return;
     }
   };
@@ -51,15 +55,16 @@ async function candidatesIn(
   place: string,
   folders: readonly Folder[],
   warn: (message: string) => void,
+  held: AsyncDisposableStack,
 ): Promise<Candidate[]> {
   const paths = explained(
     () => statSync(place).isDirectory() && readdirSync(place).filter(mayBeBackup),
     (reason) => `Cannot read the backups in ${place}: ${reason}. Check \`--backup\`.`,
   );
   if (!paths) {
-    await using _ = await unpacked(place);
-    const candidate = await candidateAt(place);
-    if (isUsable(candidate, folders)) return [candidate];
+    const opened = held.use(await openBackup(place));
+    const candidate = candidateOf(opened);
+    if (isUsable(candidate, folders)) return [{ ...candidate, opened }];
     throw new DrillError(
       `${place} is not a snapshot that etcd took of this cluster. Name another one with \`--backup\`, or none.`,
     );
@@ -67,8 +72,8 @@ async function candidatesIn(
   const found: Candidate[] = [];
   const files = paths.map((name) => join(place, name));
   for (const path of withoutOlderPacked(files, warn)) {
-    await using copy = await unpacked(path).catch((error: unknown) => warnUnused(error, warn));
-    const candidate = copy && (await candidateAt(path).catch(unlessSnapshot));
+    await using backup = await openBackup(path).catch((error: unknown) => warnUnused(error, warn));
+    const candidate = backup && candidateIfSnapshot(backup);
     if (candidate && isUsable(candidate, folders)) found.push(candidate);
   }
   return found;
@@ -91,13 +96,18 @@ const mostPacked = 3;
 
 const mayBeBackup = (name: string): boolean => !/^\.|\.(?:json|part|tgz|tar\.\w+)$/.test(name);
 
-function unlessSnapshot(error: unknown): undefined {
-  if (!(error instanceof DrillError)) throw error;
+function candidateIfSnapshot(backup: OpenedBackup): Candidate | undefined {
+  try {
+    return candidateOf(backup);
+  } catch (error) {
+    if (error instanceof DrillError) return undefined;
+    throw error;
+  }
 }
 
-async function candidateAt(path: string): Promise<Candidate> {
-  const head = headOf(path, path);
-  const manifest = await readManifest(path);
+function candidateOf(backup: OpenedBackup): Candidate {
+  const { path, manifest } = backup;
+  const head = headOf(path, backup);
   const takenMs = manifest ? Date.parse(manifest.takenAt) : statSync(path).mtimeMs;
   return { ...head, manifest, takenMs };
 }
@@ -123,15 +133,15 @@ const isReached = ({ index, term }: Head, folders: readonly Folder[]): boolean =
     .some((logged) => logged !== undefined && (term === 0 || term === logged));
 
 async function verified(
-  head: Head,
+  { opened, ...head }: Candidate,
   warn: (message: string) => void,
+  held: AsyncDisposableStack,
 ): Promise<Database | undefined> {
   const { puts, visit } = putCollector();
   try {
-    // The replay needs the copy, so it lasts as long as the process.
-    await unpacked(head.path);
-    await verifyBackup(head.path, { visit });
-    return { ...head, puts };
+    const backup = opened ?? held.use(await openBackup(head.path));
+    await verifyBackup(backup, { visit });
+    return { ...head, copy: backup.copy, puts };
   } catch (error) {
     return warnUnused(error, warn);
   }

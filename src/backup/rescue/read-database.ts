@@ -1,5 +1,6 @@
 import { setImmediate as breathe } from 'node:timers/promises';
 import { codeOf, DrillError } from '../../lib/errors.ts';
+import { type SnapshotSource, sourceOf } from '../packed/snapshot-source.ts';
 import { readClusterState } from '../snapshot/cluster-state.ts';
 import { Damaged } from '../snapshot/damaged.ts';
 import { revisions, type StoredRevision } from '../snapshot/revisions.ts';
@@ -35,14 +36,16 @@ export async function readDatabase(
 export type Head = Omit<Database, 'puts'> & { readonly path: string };
 
 /** What a few pages tell about a database. Throws a `DrillError` if those are damaged. */
-export function headOf(name: string, path: string): Head {
-  using file = openSnapshotFile(path);
+export function headOf(name: string, source: SnapshotSource | string): Head {
+  const { path, copy } = sourceOf(source);
+  using file = openSnapshotFile(source);
   const { consistentIndex, term, compactRevision, clusterVersion, version, members } =
     readClusterState(file);
   const [newest] = revisions(file);
   return {
     name,
     path,
+    ...(copy && { copy }),
     index: consistentIndex,
     term,
     isBackup: !file.isRaw,

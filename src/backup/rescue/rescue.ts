@@ -38,17 +38,20 @@ export interface Rescued extends Taken {
   readonly past?: Deletions;
 }
 
-/** Reads the members and the backups that matter for a replay up to `revision`. */
+/** Reads the members and the backups that matter for a replay up to `revision`. The backups stay open until the result is disposed. */
 export async function examine(
   sources: readonly Source[],
   backupPlaces: readonly string[],
   revision: number | 'oldest',
   { warn, signal }: Pick<Surroundings, 'warn' | 'signal'>,
-): Promise<Examined> {
+): Promise<Examined & AsyncDisposable> {
   const folders: Folder[] = [];
   for (const source of sources) folders.push(await readFolder(source, signal));
-  const backups = await readBackups(backupPlaces, folders, revision, warn);
-  return { folders, backups, judgement: judge({ folders, backups }) };
+  await using opened = new AsyncDisposableStack();
+  const backups = await readBackups(backupPlaces, folders, revision, warn, opened);
+  const judgement = judge({ folders, backups });
+  const held = opened.move();
+  return { folders, backups, judgement, [Symbol.asyncDispose]: () => held.disposeAsync() };
 }
 
 /** Saves the best backup that can be rebuilt, or the one at the revision `until`. Throws exit code 1 if there is none. */

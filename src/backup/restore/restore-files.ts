@@ -4,7 +4,7 @@ import { runOnce } from '../../docker/run-once.ts';
 import { restoreArguments } from '../../etcd/restore-tool.ts';
 import { DrillError } from '../../lib/errors.ts';
 import { runProgram } from '../../docker/setup/run-program.ts';
-import { contentPath, copyOf } from '../packed/content-path.ts';
+import { contentPath, type UnpackedCopy } from '../packed/snapshot-source.ts';
 import { requireUnchanged } from '../snapshot/open-snapshot.ts';
 import type { Tool } from './find-tool.ts';
 import { fillFolders } from './member-folders.ts';
@@ -17,6 +17,7 @@ import {
 
 export interface RestorePlan {
   readonly snapshot: string;
+  readonly copy?: UnpackedCopy;
   /** Of the snapshot, when it was verified. */
   readonly sha256?: string;
   readonly members: readonly PlannedMember[];
@@ -36,14 +37,14 @@ export async function restoreFiles(plan: RestorePlan, signal?: AbortSignal): Pro
   const members = localMembers(plan);
   await fillFolders(members, async (staging) => {
     for (const member of members) await runTool(plan, member, staging, signal);
-    const { snapshot: path, sha256, isRaw } = plan;
+    const { snapshot: path, copy, sha256, isRaw } = plan;
     // The tool has compared its copy with the checksum.
-    if (sha256) await requireUnchanged({ path, sha256 }, { isVerified: !isRaw });
+    if (sha256) await requireUnchanged({ path, copy, sha256 }, { isVerified: !isRaw });
   });
 }
 
 async function runTool(
-  { tool, snapshot, members, token, bump, isRaw }: RestorePlan,
+  { tool, snapshot, copy, members, token, bump, isRaw }: RestorePlan,
   { name, peerUrls, dataDir, walDir }: LocalMember,
   staging: string,
   signal: AbortSignal | undefined,
@@ -66,10 +67,14 @@ async function runTool(
     const env = Object.fromEntries(tool.environment.map((each) => each.split('=', 2)));
     const ends = AbortSignal.any([AbortSignal.timeout(toolWithinMs), ...(signal ? [signal] : [])]);
     try {
-      await runProgram(tool.path, argumentsWith(contentPath(snapshot), dataDir, walDir), {
-        env,
-        signal: ends,
-      });
+      await runProgram(
+        tool.path,
+        argumentsWith(contentPath({ path: snapshot, copy }), dataDir, walDir),
+        {
+          env,
+          signal: ends,
+        },
+      );
     } finally {
       signal?.throwIfAborted();
     }
@@ -77,7 +82,6 @@ async function runTool(
   }
   const log = walDir && '/log';
   // An unpacked copy has no name to mount.
-  const copy = copyOf(snapshot);
   await using files = copy && (await tarOf(copy.path, 'snapshot.db', 0o444));
   const { status, output } = await runOnce(tool.engine, {
     ...(files && { files }),

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { contentPath } from '../packed/content-path.ts';
+import { contentPath, type UnpackedCopy } from '../packed/snapshot-source.ts';
 import { allSettled } from '../../lib/all-settled.ts';
 import { namedPeer } from '../../cluster/started/build-member.ts';
 import { type Cluster, withElection } from '../../cluster/cluster.ts';
@@ -10,6 +10,8 @@ import { restoreArguments, type RestoreTool, restoreTool } from '../../etcd/rest
 
 export interface Restore {
   readonly snapshot: string;
+  /** Where the bytes are, if the snapshot is packed. */
+  readonly copy?: UnpackedCopy | undefined;
   /**
    * Added to the revision. Everything below counts as compacted, so that clients which remember a
    * revision of the old cluster get an error, instead of waiting for it.
@@ -79,7 +81,7 @@ export async function restoreFiles(
 
 async function restoreOne(
   member: Member,
-  { snapshot, bump, isRaw }: Restore,
+  { snapshot, copy, bump, isRaw }: Restore,
   { program, environment }: RestoreTool,
   { members, token }: RestoredInto,
 ): Promise<void> {
@@ -103,7 +105,7 @@ async function restoreOne(
         }),
       ],
       environment,
-      file: { path: contentPath(snapshot), name: fileName },
+      file: { path: contentPath({ path: snapshot, copy }), name: fileName },
       deadlineMs: toolWithinMs,
     });
     if (status !== 0) {

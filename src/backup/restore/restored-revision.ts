@@ -3,14 +3,12 @@ import { revisions } from '../snapshot/revisions.ts';
 import { openSnapshotFile } from '../snapshot/snapshot-file.ts';
 
 /** The revision that a restored cluster starts at. A bump is added to that of the newest record. */
-export function restoredRevision(
-  { path, revision, compactRevision, revisions: records }: SnapshotSummary,
-  bump = 0,
-): number {
+export function restoredRevision(summary: SnapshotSummary, bump = 0): number {
+  const { revision, compactRevision, revisions: records } = summary;
   if (records === 0) return Math.max(revision, bump);
   // Otherwise, a compaction is newer than the newest record.
   if (bump === 0 || revision > compactRevision) return revision + bump;
-  using file = openSnapshotFile(path);
+  using file = openSnapshotFile(summary);
   let newest = 1;
   for (const record of revisions(file)) newest = Math.max(newest, record.revision);
   return Math.max(compactRevision, newest + bump);

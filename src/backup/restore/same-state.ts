@@ -27,9 +27,9 @@ export async function requireSameState(clients: readonly EtcdClient[]): Promise<
 }
 
 /** The authentication and the users that only the backup or only the cluster has. Leases may expire, and alarms are disarmed. */
-export async function compareAccess(client: EtcdClient, { path, authEnabled }: SnapshotSummary) {
-  using file = openSnapshotFile(path);
-  const expected = accessOf(authEnabled, readUserNames(file));
+export async function compareAccess(client: EtcdClient, summary: SnapshotSummary) {
+  using file = openSnapshotFile(summary);
+  const expected = accessOf(summary.authEnabled, readUserNames(file));
   const found = await answerOf(client, async () =>
     accessOf(await hasAuthOn(client), await openAdmin(client).users()),
   );

@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { canBump } from '../../etcd/restore-tool.ts';
 import { DrillError } from '../../lib/errors.ts';
+import type { OpenedBackup } from '../take/open-backup.ts';
 import { type VerifiedBackup, verifyBackup } from '../take/verify-backup.ts';
 import { refuseNewer } from '../snapshot/refuse-newer.ts';
 import { withAddedMembers } from './added-members.ts';
@@ -22,7 +23,7 @@ import { releaseOf } from './release-of.ts';
 import type { RestorePlan } from './restore-files.ts';
 
 export interface RestoreRequest {
-  readonly snapshot: string;
+  readonly snapshot: OpenedBackup;
   readonly members: readonly PlannedMember[];
   /** `host:port` of the old cluster, which must be stopped. */
   readonly endpoints: readonly string[];
@@ -76,7 +77,8 @@ export async function settlePlan(request: RestoreRequest): Promise<SettledRestor
   refuseNewer(summary, tool.version);
   const bump = request.bump ?? defaultBump(summary, tool, request);
   const plan = {
-    snapshot,
+    snapshot: summary.path,
+    ...(summary.copy && { copy: summary.copy }),
     members,
     token,
     tool,

@@ -10,6 +10,7 @@ import { type Comparison, compareKeyspace } from '../compare/compare-keyspace.ts
 import { fingerprint, FingerprintSet } from '../snapshot/fingerprints.ts';
 import type { SnapshotSummary } from '../snapshot/open-snapshot.ts';
 import { eachKey, storedPages } from '../snapshot/stored-keys.ts';
+import { openBackup } from '../take/open-backup.ts';
 import { membersOf, type VerifiedBackup, verifyBackup } from '../take/verify-backup.ts';
 import { isChosenStart } from './choose-bump.ts';
 import { notComparable } from './not-comparable.ts';
@@ -72,7 +73,8 @@ export async function verifyRestore(
   endpoints: readonly [EtcdClient, ...EtcdClient[]],
   { bump = 0, token, ...options }: HowRestored = {},
 ): Promise<VerifiedRestore> {
-  return compareRestored(await verifyBackup(path, options), endpoints, bump, token);
+  await using backup = await openBackup(path);
+  return await compareRestored(await verifyBackup(backup, options), endpoints, bump, token);
 }
 
 /** The same for a backup that was verified before. */

@@ -3,7 +3,7 @@ import { readSync } from 'node:fs';
 import { DrillError } from '../../lib/errors.ts';
 import { allSettled } from '../../lib/all-settled.ts';
 import type { Rehearsal } from '../../record/rehearsal.ts';
-import { unpacked } from '../packed/unpacked.ts';
+import { type SnapshotSource, sourceOf } from '../packed/snapshot-source.ts';
 import { readClusterState, readLeaseIds } from './cluster-state.ts';
 import { type Hashing, startHashing } from './hashing.ts';
 import { isUsualPrefix, type Kubernetes, kubernetesReader, prefixIn } from './kubernetes.ts';
@@ -13,12 +13,13 @@ import { openSnapshotFile, type SnapshotFile, hashBytes } from './snapshot-file.
 import { eachKey, storedPages } from './stored-keys.ts';
 
 /** Facts about a snapshot file. It has no keys or values, only prefixes and counts. */
-export type SnapshotSummary = Rehearsal['snapshot'] & {
-  readonly prefixes: PrefixCounts;
-  readonly kubernetes?: Kubernetes;
-  /** The version to which a downgrade is enabled. */
-  readonly downgradeTo?: string;
-};
+export type SnapshotSummary = Rehearsal['snapshot'] &
+  SnapshotSource & {
+    readonly prefixes: PrefixCounts;
+    readonly kubernetes?: Kubernetes;
+    /** The version to which a downgrade is enabled. */
+    readonly downgradeTo?: string;
+  };
 
 /** Slashes in a prefix: `/registry/pods/` has three. */
 export const usualPrefixDepth = 3;
@@ -38,11 +39,11 @@ export interface OpenOptions {
  * `DrillError` if it is damaged. Needs up to 46 bytes of memory per key, about 32 MiB for a million.
  */
 export async function openSnapshot(
-  path: string,
+  source: SnapshotSource | string,
   { prefixDepth = usualPrefixDepth, skipHashCheck = false, visit, hashing }: OpenOptions = {},
 ): Promise<SnapshotSummary> {
-  await using _ = await unpacked(path);
-  using file = openSnapshotFile(path);
+  const { path, copy } = sourceOf(source);
+  using file = openSnapshotFile(source);
   if (file.isRaw && !skipHashCheck)
     throw new DrillError(
       `${path} has no checksum: it is a raw copy of the database (\`member/snap/db\`), not a snapshot, so damaged values cannot be detected. It may also lack the last writes: give the data folders of the members to \`drill rescue\`. If nothing else is left, accept it with \`--skip-hash-check\`.`,
@@ -50,10 +51,11 @@ export async function openSnapshot(
   // A wrong checksum is reported first, because it explains all other damage.
   const [sha256, { state, keyspace }] = await allSettled([
     verifyHash(file, hashing),
-    readContent(file, prefixDepth, visit),
+    readContent({ path, copy }, file, prefixDepth, visit),
   ]);
   return {
     path,
+    ...(copy && { copy }),
     sizeBytes: file.sizeBytes,
     databaseBytes: file.database.meta.pageCount * file.database.meta.pageSize,
     sha256,
@@ -69,30 +71,35 @@ export async function openSnapshot(
  * has just verified the checksum at its end, only that is read.
  */
 export async function requireUnchanged(
-  { path, sha256 }: Pick<SnapshotSummary, 'path' | 'sha256'>,
+  { sha256, ...source }: Pick<SnapshotSummary, 'path' | 'copy' | 'sha256'>,
   { isVerified = false } = {},
 ): Promise<void> {
-  using file = openSnapshotFile(path);
+  using file = openSnapshotFile(source);
   const found = isVerified && !file.isRaw ? storedHash(file) : await verifyHash(file);
   if (found !== sha256)
     throw new DrillError(
-      `The snapshot ${path} was replaced while drill used it. Copy it to a name that no job writes to, and run the command again.`,
+      `The snapshot ${source.path} was replaced while drill used it. Copy it to a name that no job writes to, and run the command again.`,
     );
 }
 
-async function readContent(file: SnapshotFile, prefixDepth: number, visit: OpenOptions['visit']) {
+async function readContent(
+  source: SnapshotSource,
+  file: SnapshotFile,
+  prefixDepth: number,
+  visit: OpenOptions['visit'],
+) {
   const state = readClusterState(file);
   const memberNames = state.members.map(({ name }) => name);
-  return { state, keyspace: await summarize(file, prefixDepth, memberNames, visit) };
+  return { state, keyspace: await summarize(source, file, prefixDepth, memberNames, visit) };
 }
 
 async function summarize(
+  source: SnapshotSource,
   file: SnapshotFile,
   prefixDepth: number,
   memberNames: readonly string[],
   visit: OpenOptions['visit'],
 ) {
-  const { path } = file.database;
   const prefixes = prefixCounter(prefixDepth);
   const kubernetes = kubernetesReader();
   const roots: Buffer[] = [];
@@ -128,7 +135,7 @@ async function summarize(
     }
     if (sums.revisions % revisionsPerTurn === 0) await breathe(); // Lets other work run, such as the renewal of leases.
   }
-  const reader = roots.every(isUsualPrefix) ? kubernetes : await readerBelow(roots, path);
+  const reader = roots.every(isUsualPrefix) ? kubernetes : await readerBelow(roots, source);
   const found = reader.read(memberNames);
   return {
     ...sums,
@@ -139,9 +146,9 @@ async function summarize(
 }
 
 /** Reads the file again: custom prefixes of API servers are known only after the first pass. */
-async function readerBelow(roots: readonly Buffer[], path: string) {
+async function readerBelow(roots: readonly Buffer[], source: SnapshotSource) {
   const kubernetes = kubernetesReader(roots);
-  await eachKey(storedPages({ path }), (kv) => kubernetes.add(kv));
+  await eachKey(storedPages(source), (kv) => kubernetes.add(kv));
   return kubernetes;
 }
 

@@ -9,7 +9,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { DrillError, explained } from '../../lib/errors.ts';
-import { contentPath } from '../packed/content-path.ts';
+import { contentPath, type SnapshotSource, sourceOf } from '../packed/snapshot-source.ts';
 import { openDatabase, type Database } from './bolt/database.ts';
 import { beginsLikeMeta, metaBytes, pageSizes, parseMeta, type Meta } from './bolt/meta.ts';
 import { damaged } from './damaged.ts';
@@ -28,8 +28,9 @@ export interface SnapshotFile extends Disposable {
 export const hashBytes = 32;
 
 /** Opens a bbolt database, usually with a checksum at the end; `verifyHash` verifies it. Throws a `DrillError`. */
-export function openSnapshotFile(path: string): SnapshotFile {
-  const handle = openRegular(path);
+export function openSnapshotFile(source: SnapshotSource | string): SnapshotFile {
+  const { path } = sourceOf(source);
+  const handle = openRegular(sourceOf(source));
   try {
     const { size: sizeBytes } = fstatSync(handle);
     const meta = readMeta(path, handle, sizeBytes);
@@ -43,10 +44,11 @@ export function openSnapshotFile(path: string): SnapshotFile {
   }
 }
 
-function openRegular(path: string): number {
+function openRegular(source: SnapshotSource): number {
+  const { path } = source;
   // Non-blocking, because opening a named pipe would wait for a writer.
   const handle = explained(
-    () => openSync(contentPath(path), constants.O_RDONLY | constants.O_NONBLOCK),
+    () => openSync(contentPath(source), constants.O_RDONLY | constants.O_NONBLOCK),
     (reason) => `Could not open the snapshot ${path}: ${reason}. Name a file that you may read.`,
   );
   const kind = kindOf(fstatSync(handle));

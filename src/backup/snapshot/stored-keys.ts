@@ -1,5 +1,6 @@
 import { setImmediate as breathe } from 'node:timers/promises';
 import type { StoredKeyValue } from '../../etcd/key-value.ts';
+import type { SnapshotSource } from '../packed/snapshot-source.ts';
 import { liveKeys } from './revisions.ts';
 import { openSnapshotFile } from './snapshot-file.ts';
 
@@ -8,10 +9,10 @@ const page = { keys: 500, bytes: 1 << 20 };
 
 /** The live keys of a verified snapshot, some at a time. Reading a file never waits, so it pauses for timers and sockets. */
 export async function* storedPages(
-  { path }: { readonly path: string },
+  source: SnapshotSource,
   signal?: AbortSignal,
 ): AsyncGenerator<readonly StoredKeyValue[], void> {
-  using file = openSnapshotFile(path);
+  using file = openSnapshotFile(source);
   let kvs: StoredKeyValue[] = [];
   let bytes = 0;
   for (const kv of liveKeys(file)) {

@@ -3,13 +3,13 @@ import { access, constants, open, readdir, stat } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import type { EtcdTarget } from '../../etcd/client.ts';
 import { DrillError } from '../../lib/errors.ts';
-import { NoRoomToUnpack } from '../packed/unpacked.ts';
+import { NoRoomToUnpack } from '../packed/unpack.ts';
 import { beginsLikeMeta } from '../snapshot/bolt/meta.ts';
 import { openSnapshot } from '../snapshot/open-snapshot.ts';
 import { isWhole, type Manifest } from './manifest.ts';
 import { hasOtherHistory } from './other-history.ts';
 import { type KeptBackup, takenMs } from './rotate.ts';
-import { verifyBackup } from './verify-backup.ts';
+import { requireIntact } from './verify-backup.ts';
 
 /**
  * The newest backup of a cluster that lacks nothing; without `clusterId`, of any cluster. One that is dated in the future
@@ -101,7 +101,7 @@ export async function newestIntactOf(
   const newest = await newestOf(backups, cluster);
   if (newest === undefined) return undefined;
   try {
-    if (await isReadable(newest.path)) await verifyBackup(newest.path);
+    if (await isReadable(newest.path)) await requireIntact(newest.path);
     return newest;
   } catch (error) {
     // Like one that drill may not read, it counts by its manifest.
@@ -192,10 +192,8 @@ async function mayBeNewer(path: string, newest: KeptBackup | undefined): Promise
   if (/^etcd-\w+-r\d+\.db$/.test(basename(plain))) return basename(plain) > basename(newest.path);
   const file = statSync(path);
   if (file.mtimeMs <= statSync(newest.path).mtimeMs) return false;
-  const copy =
-    file.size === newest.manifest.sizeBytes
-      ? await openSnapshot(path).catch(() => undefined)
-      : undefined;
+  if (file.size !== newest.manifest.sizeBytes) return true;
+  const copy = await openSnapshot(path).catch(() => undefined);
   return copy?.sha256 !== newest.manifest.sha256;
 }
 

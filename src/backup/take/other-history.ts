@@ -1,5 +1,6 @@
 import type { MessageInitShape } from '@bufbuild/protobuf';
-import { unpacked } from '../packed/unpacked.ts';
+import type { SnapshotSource } from '../packed/snapshot-source.ts';
+import { unpack } from '../packed/unpack.ts';
 import { type EtcdClient, type EtcdTarget, openClient } from '../../etcd/client.ts';
 import { EtcdError, isCompacted, isFutureRevision } from '../../etcd/error.ts';
 import { KV, type RangeRequestSchema } from '../../etcd/proto/etcd_pb.js';
@@ -26,12 +27,13 @@ export async function hasOtherHistory(
   targets: readonly EtcdTarget[],
 ): Promise<boolean> {
   let isOther = false;
+  let source: SnapshotSource | undefined;
   await using copies = new AsyncDisposableStack();
   for (const target of targets) {
     await using client = openClient(target);
     try {
-      copies.use(await unpacked(path));
-      using file = openSnapshotFile(path);
+      source ??= copies.use(await unpack(path));
+      using file = openSnapshotFile(source);
       const differs = await differsFrom(file, manifest.revision, client);
       if (differs === false) return false;
       isOther ||= differs === true;
@@ -55,7 +57,7 @@ export async function hasOtherHistory(
  * lost older keys does neither. Throws `EtcdError`.
  */
 export async function hadOtherWrites(
-  { path, revision }: { readonly path: string; readonly revision: number },
+  { revision, ...source }: SnapshotSource & { readonly revision: number },
   client: EtcdClient,
 ): Promise<boolean> {
   const liveKeyOf = async ({ key }: StoredKeyValue, at = revision) => {
@@ -63,7 +65,7 @@ export async function hadOtherWrites(
     const { kvs } = await rpc(client, KV.method.range, request, deadlineMs);
     return kvs.map(storedOf)[0];
   };
-  using file = openSnapshotFile(path);
+  using file = openSnapshotFile(source);
   const last = revisions(file).filter(({ isNewest }) => isNewest);
   for (const { kv, isTombstone, revision: writtenAt } of last.take(compared.saved)) {
     // A key cannot be deleted in a cluster that did not have it, unless the same transaction wrote it.

@@ -1,6 +1,7 @@
 import { DrillError, exitCode } from '../../lib/errors.ts';
 import { type OpenOptions, openSnapshot, type SnapshotSummary } from '../snapshot/open-snapshot.ts';
-import { manifestPath, readManifest, type Manifest } from './manifest.ts';
+import type { Manifest } from './manifest.ts';
+import { openBackup, type OpenedBackup } from './open-backup.ts';
 
 export interface VerifiedBackup {
   readonly summary: SnapshotSummary;
@@ -13,11 +14,11 @@ export interface VerifiedBackup {
  * they differ.
  */
 export async function verifyBackup(
-  path: string,
-  options?: OpenOptions & { readonly manifest?: string | undefined },
+  backup: OpenedBackup,
+  options?: OpenOptions,
 ): Promise<VerifiedBackup> {
-  const summary = await openSnapshot(path, options);
-  const manifest = await readManifest(path, options?.manifest);
+  const { path, manifest, manifestPath } = backup;
+  const summary = await openSnapshot(backup, options);
   if (manifest === undefined) return { summary };
   const [wrong] = disagreements(summary, manifest);
   if (wrong === undefined) return { summary, manifest };
@@ -25,9 +26,15 @@ export async function verifyBackup(
     ? 'The file has no checksum, so it may be truncated or damaged. Copy it again, or use another backup.'
     : 'The file itself is intact. Find its manifest, or remove this one to use the file alone.';
   throw new DrillError(
-    `${path} does not match its manifest ${options?.manifest ?? manifestPath(path)}: ${wrong}. ${next}`,
+    `${path} does not match its manifest ${manifestPath}: ${wrong}. ${next}`,
     exitCode.violated,
   );
+}
+
+/** The same for a caller that reads nothing else of the backup. */
+export async function requireIntact(path: string): Promise<void> {
+  await using backup = await openBackup(path);
+  await verifyBackup(backup);
 }
 
 /** Returns the differences between an intact file and its manifest. */

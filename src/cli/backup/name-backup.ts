@@ -1,6 +1,6 @@
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { backupPath } from '../../backup/packed/content-path.ts';
+import { backupPath } from '../../backup/packed/snapshot-source.ts';
 import type { Manifest } from '../../backup/take/manifest.ts';
 import { readAge } from '../../backup/take/read-retention.ts';
 import { DrillError, exitCode } from '../../lib/errors.ts';

@@ -1,4 +1,5 @@
 import minorOf from 'semver/functions/minor.js';
+import { openBackup } from '../../backup/take/open-backup.ts';
 import { type VerifiedBackup, verifyBackup } from '../../backup/take/verify-backup.ts';
 import { command, json } from '../command.ts';
 import { exitCode } from '../../lib/errors.ts';
@@ -29,9 +30,11 @@ export default command({
     const { json: asJson, manifest, 'skip-hash-check': isAccepted } = flags;
     const requireRecent = ageCheck(flags);
     const path = await namedBackup(flags);
-    const verified = await verifyBackup(path, { skipHashCheck: isAccepted, manifest });
+    await using backup = await openBackup(path, manifest);
+    const verified = await verifyBackup(backup, { skipHashCheck: isAccepted });
     const flaws = flawsOf(verified.summary, verified.manifest);
-    if (asJson) print(JSON.stringify({ ...verified, flaws }, null, 2));
+    const { copy: _, ...summary } = verified.summary;
+    if (asJson) print(JSON.stringify({ ...verified, summary, flaws }, null, 2));
     else say(...verifiedLines(verified));
     if (flaws.length > 0) return exitCode.violated;
     requireRecent(path, verified.manifest);

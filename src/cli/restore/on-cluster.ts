@@ -1,7 +1,7 @@
 import { statSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
-import { backupPath } from '../../backup/packed/content-path.ts';
-import { unpacked } from '../../backup/packed/unpacked.ts';
+import { backupPath } from '../../backup/packed/snapshot-source.ts';
+import { openBackup } from '../../backup/take/open-backup.ts';
 import { backupsIfAny } from '../../backup/take/rotate.ts';
 import { type VerifiedBackup, verifyBackup } from '../../backup/take/verify-backup.ts';
 import { formatDuration } from '../../lib/duration.ts';
@@ -23,7 +23,7 @@ import { readBump } from './read-bump.ts';
 import { type RestoreFlags, restoreFlags } from './restore-flags.ts';
 import { restoreScript, scriptWithoutHosts } from './scripts.ts';
 import { asideText, shortPlan, warningsAbout } from './short-plan.ts';
-import { standardInput } from '../../backup/packed/content-path.ts';
+import { standardInput } from '../../backup/packed/snapshot-source.ts';
 
 /** An unfinished restore that is older was probably forgotten, and its backup is no longer the one that is meant. */
 const forgottenAfterMs = 86_400_000;
@@ -46,11 +46,7 @@ export async function restoreOnCluster(flags: RestoreFlags): Promise<number | vo
   const choice = await choose(flags, known, unfinished);
   const { done, prepare } = preparing(flags.yes ? screen : warnings);
   const verifying = { id: 'verify', title: `Verify ${basename(choice.path)}` };
-  const verify = async (): Promise<VerifiedBackup> => {
-    opened.use(await unpacked(choice.path));
-    return choice.verify();
-  };
-  const backup = await prepare(verifying, verify, backupText);
+  const backup = await prepare(verifying, () => choice.verify(opened), backupText);
   const script = await scriptWithoutHosts(backup, found, flags);
   if (script) return print(script);
   if (found instanceof DrillError) throw found;
@@ -90,7 +86,8 @@ async function choose(
   const given = backupPath(flags.file);
   const fileOf = (path: string): Choice => ({
     path,
-    verify: () => verifyBackup(path, { skipHashCheck: flags['skip-hash-check'] }),
+    verify: async (opened) =>
+      verifyBackup(opened.use(await openBackup(path)), { skipHashCheck: flags['skip-hash-check'] }),
   });
   if (!statSync(given, { throwIfNoEntry: false })?.isDirectory()) return fileOf(given);
   if (unfinished === undefined) return chooseBackup(given, survey ? clusterIdsOf(survey) : []);

@@ -1,5 +1,4 @@
-import { backupPath } from '../../backup/packed/content-path.ts';
-import { unpacked } from '../../backup/packed/unpacked.ts';
+import { backupPath } from '../../backup/packed/snapshot-source.ts';
 import { findTool } from '../../backup/restore/find-tool.ts';
 import { ownerOf } from '../../backup/restore/member-folders.ts';
 import {
@@ -11,6 +10,7 @@ import {
 import { readMembers } from '../../backup/restore/planned-member.ts';
 import { restoreFiles } from '../../backup/restore/restore-files.ts';
 import { settlePlan } from '../../backup/restore/settle-plan.ts';
+import { openBackup } from '../../backup/take/open-backup.ts';
 import { printSteps } from '../../docker/setup/print-steps.ts';
 import { readEndpoints } from '../access.ts';
 import { interruptSignal } from '../interrupt.ts';
@@ -30,8 +30,7 @@ export async function restoreOnThisHost(flags: RestoreFlags): Promise<void> {
     flags.endpoints === undefined ? [] : readEndpoints(flags.endpoints, {}, process.env)
   ).map(({ address }) => address);
   const announce = printSteps(process.stderr);
-  const snapshot = backupPath(flags.file);
-  await using _ = await unpacked(snapshot);
+  await using snapshot = await openBackup(backupPath(flags.file));
   const settled = await settlePlan({
     snapshot,
     members,

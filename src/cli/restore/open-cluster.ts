@@ -1,6 +1,6 @@
 import { accessSync, constants } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import { standardInput } from '../../backup/packed/content-path.ts';
+import { standardInput } from '../../backup/packed/snapshot-source.ts';
 import { readClusterFile } from '../../cluster/external/cluster-file.ts';
 import { printSteps } from '../../docker/setup/print-steps.ts';
 import { DrillError } from '../../lib/errors.ts';

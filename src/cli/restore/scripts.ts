@@ -1,5 +1,5 @@
 import { dirname, posix } from 'node:path';
-import { copyOf, standardInput } from '../../backup/packed/content-path.ts';
+import { type SnapshotSource, standardInput } from '../../backup/packed/snapshot-source.ts';
 import { releaseOf } from '../../backup/restore/release-of.ts';
 import type { VerifiedBackup } from '../../backup/take/verify-backup.ts';
 import type { Rancher } from '../../cluster/external/rancher.ts';
@@ -145,16 +145,16 @@ const withHead = (
       'Run it with `sh` on this machine. Old data is moved aside, not deleted.',
       ...notes,
     ],
-    [...unpackSteps(backup.summary.path), ...steps],
+    [...unpackSteps(backup.summary), ...steps],
   );
 
 /** A pipe hides that its first program fails, so the script tries that before it changes anything. */
-function unpackSteps(backup: string): Step[] {
-  if (backup === standardInput)
+function unpackSteps({ path, copy }: SnapshotSource): Step[] {
+  if (path === standardInput)
     throw new DrillError(
       'A script cannot read the pipe again. Save the backup, and name the file.',
     );
-  const unpack = copyOf(backup)?.command?.map(quoted).join(' ');
+  const unpack = copy?.command?.map(quoted).join(' ');
   if (unpack === undefined) return [];
   const check = command(programShell('this machine', ['sh']), [`${unpack} >/dev/null`]);
   return [{ id: 'unpack', title: 'Check that the backup unpacks', commands: [[check]] }];

@@ -1,5 +1,5 @@
 import { dirname } from 'node:path';
-import { standardInput } from '../../backup/packed/content-path.ts';
+import { standardInput } from '../../backup/packed/snapshot-source.ts';
 import { formatDuration } from '../../lib/duration.ts';
 import { DrillError } from '../../lib/errors.ts';
 import { amount, count } from '../../lib/format.ts';

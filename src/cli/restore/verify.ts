@@ -1,5 +1,4 @@
-import { backupPath } from '../../backup/packed/content-path.ts';
-import { unpacked } from '../../backup/packed/unpacked.ts';
+import { backupPath } from '../../backup/packed/snapshot-source.ts';
 import { type VerifiedRestore, verifyRestore } from '../../backup/restore/verify-restore.ts';
 import type { MemberInfo } from '../../etcd/admin-answers.ts';
 import { awaitServing } from '../../etcd/await-serving.ts';
@@ -40,7 +39,6 @@ export default command({
     const bump = flags['bump-revision'];
     const targets = await readTargets(flags, process.env);
     const path = backupPath(flags.file);
-    await using _ = await unpacked(path);
     const { wait: withinMs } = flags;
     // The comparison says what is wrong with a member that is late.
     if (withinMs !== undefined)

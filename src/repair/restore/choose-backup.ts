@@ -1,6 +1,7 @@
 import { basename } from 'node:path';
 import { isPointInTime, isWhole } from '../../backup/take/manifest.ts';
 import { lastAhead, newerWithoutManifest, newestBackup } from '../../backup/take/newest-backup.ts';
+import { openBackup } from '../../backup/take/open-backup.ts';
 import { backupsIfAny, type KeptBackup, takenMs } from '../../backup/take/rotate.ts';
 import { type VerifiedBackup, verifyBackup } from '../../backup/take/verify-backup.ts';
 import { advice } from '../../lib/advice.ts';
@@ -12,8 +13,8 @@ const leastShare = 0.5;
 
 export interface Choice {
   readonly path: string;
-  /** Throws a `DrillError` that also names the backup before it. */
-  verify(): Promise<VerifiedBackup>;
+  /** Keeps the backup open until `opened` is disposed. Throws a `DrillError` that also names the backup before it. */
+  verify(opened: AsyncDisposableStack): Promise<VerifiedBackup>;
 }
 
 /**
@@ -55,11 +56,14 @@ export async function chooseBackup(
     );
   return {
     path: newest.path,
-    verify: () =>
-      verifyBackup(newest.path).catch((error: unknown) => {
+    async verify(opened) {
+      try {
+        return await verifyBackup(opened.use(await openBackup(newest.path)));
+      } catch (error) {
         if (!(error instanceof DrillError)) throw error;
         throw inDoubt(folder, `${name}, cannot be restored. ${error.message}`, before);
-      }),
+      }
+    },
   };
 }
 

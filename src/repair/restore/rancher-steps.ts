@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto';
+import type { SnapshotSource } from '../../backup/packed/snapshot-source.ts';
 import type { VerifiedBackup } from '../../backup/take/verify-backup.ts';
 import {
   joins,
@@ -41,9 +42,7 @@ export async function rancherSteps(
   const steps = [
     stopStep(program, servers),
     ...servers.map((server, index) =>
-      index === 0
-        ? resetStep(program, server, backup.summary.path, id)
-        : joinStep(program, server, id),
+      index === 0 ? resetStep(program, server, backup.summary, id) : joinStep(program, server, id),
     ),
     agentsStep(program),
   ];
@@ -90,7 +89,12 @@ function stopStep(program: Rancher, servers: readonly RancherServer[]): Step {
   };
 }
 
-function resetStep(program: Rancher, server: RancherServer, backup: string, id: string): Step {
+function resetStep(
+  program: Rancher,
+  server: RancherServer,
+  backup: SnapshotSource,
+  id: string,
+): Step {
   const { host } = server;
   const { folder = rancherFolder(program), config = 'config.yaml' } = server.told ?? {};
   const shell = sshShell(host);

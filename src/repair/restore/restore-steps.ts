@@ -102,7 +102,7 @@ function staging(site: Site, { plan, backup: { summary }, version }: Restore): C
     `mv ${attempt}/plan.json ${state}/`,
   ]);
   const upload = command(files, [`cat >${quoted(copy)}`], {
-    input: summary.path,
+    input: summary,
     withinMs: toolWithinMs,
   });
   const restore = site.host.tool([

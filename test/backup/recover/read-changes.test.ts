@@ -206,7 +206,8 @@ test.for([
   using folder = temporaryFolder();
   const from = written(folder.path, goldenSnapshot());
   const stored: Buffer[] = [];
-  for await (const { key } of keysIn(from, Buffer.alloc(0))) stored.push(Buffer.from(key));
+  for await (const { key } of keysIn({ path: from }, Buffer.alloc(0)))
+    stored.push(Buffer.from(key));
   const kvs = [{ key: name ? Buffer.from(name) : stored[0]!, createRevision }];
   await using etcd = await startFakeEtcd((method) =>
     method === 'MemberList'

@@ -12,7 +12,8 @@ test('only the three newest packed files of a folder are read, and the others ar
     return path;
   });
   const warnings: string[] = [];
-  await readBackups([folder.path], [], Infinity, (message) => warnings.push(message));
+  await using held = new AsyncDisposableStack();
+  await readBackups([folder.path], [], Infinity, (message) => warnings.push(message), held);
   expect(warnings).toEqual([
     `Not read: 2 older packed files, such as ${paths[1]}. To use one, name it with \`--backup\`.`,
   ]);

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { Manifest } from '../../../src/backup/take/manifest.ts';
-import { verifyBackup } from '../../../src/backup/take/verify-backup.ts';
+import { openBackup } from '../../../src/backup/take/open-backup.ts';
 import { messageOf } from '../../../src/lib/errors.ts';
 import type { Tool } from '../../../src/backup/restore/find-tool.ts';
 import { readMembers } from '../../../src/backup/restore/planned-member.ts';
@@ -13,6 +13,7 @@ import { settlePlan } from '../../../src/backup/restore/settle-plan.ts';
 import { openSnapshot } from '../../../src/backup/snapshot/open-snapshot.ts';
 import { goldenSnapshot, temporaryFolder, withPeers, written } from '../../fixtures/snapshots.ts';
 import { treeHash } from '../../fixtures/tree-hash.ts';
+import { verifiedAt } from '../../fixtures/verified-at.ts';
 
 const whole = goldenSnapshot('3.7.3');
 const pageBytes = 4096;
@@ -57,9 +58,11 @@ const tool = (version: string): Tool => ({
   environment: [],
 });
 const members = [`m1=http://127.0.0.1:1=${join(host, 'new')}`];
-const plan = (over: Partial<Parameters<typeof settlePlan>[0]> = {}) =>
-  settlePlan({
-    snapshot: path,
+type Request = Omit<Parameters<typeof settlePlan>[0], 'snapshot'> & { snapshot: string };
+const plan = async ({ snapshot = path, ...over }: Partial<Request> = {}) => {
+  await using backup = await openBackup(snapshot);
+  return await settlePlan({
+    snapshot: backup,
     members: readMembers(members),
     endpoints: [],
     newAddresses: true,
@@ -69,6 +72,7 @@ const plan = (over: Partial<Parameters<typeof settlePlan>[0]> = {}) =>
     findTool: () => Promise.resolve(tool('3.7.3')),
     ...over,
   });
+};
 
 /** The error of a restore, after checking that it changed and created no files. */
 async function refusal(work: Promise<unknown>): Promise<string> {
@@ -93,7 +97,7 @@ test('accepts an intact snapshot', async () => {
   written(folder.path, whole);
   written(folder.path, JSON.stringify(right), 'backup.db.json');
   expect(await plan()).toMatchObject({ summary: { keys: right.keys }, plan: { snapshot: path } });
-  expect(await verifyBackup(path)).toMatchObject({ manifest: right });
+  expect(await verifiedAt(path)).toMatchObject({ manifest: right });
 });
 
 test('restores a snapshot without a manifest with the minor version of its cluster', async () => {
@@ -168,7 +172,7 @@ describe('rejects', () => {
     // oxfmt-ignore
     written(folder.path, bytes);
     expect(await refusal(plan())).toMatch(message);
-    expect(await refusal(verifyBackup(path))).toMatch(message);
+    expect(await refusal(verifiedAt(path))).toMatch(message);
   });
 
   test('a directory', async () => {
@@ -185,7 +189,7 @@ describe('rejects', () => {
     chmodSync(folder.path, 0o711);
     if (isRoot) process.seteuid?.(65_534);
     try {
-      await expect(verifyBackup(path)).rejects.toThrow(
+      await expect(verifiedAt(path)).rejects.toThrow(
         `Could not open the snapshot ${path}: EACCES: permission denied, open '${path}'. Name a file that you may read.`,
       );
     } finally {
@@ -250,7 +254,7 @@ describe('rejects a manifest', () => {
     // oxfmt-ignore
     written(folder.path, whole);
     written(folder.path, manifest(), 'backup.db.json');
-    for (const work of [plan, () => verifyBackup(path)]) {
+    for (const work of [plan, () => verifiedAt(path)]) {
       const said = await refusal(work());
       if (typeof message === 'string') expect(said).toBe(message);
       else expect(said).toMatch(message);
@@ -260,7 +264,7 @@ describe('rejects a manifest', () => {
   test('of a file without a checksum, and does not call that file intact', async () => {
     written(folder.path, whole.subarray(0, -32));
     written(folder.path, JSON.stringify(right), 'backup.db.json');
-    expect(await refusal(verifyBackup(path, { skipHashCheck: true }))).toMatch(
+    expect(await refusal(verifiedAt(path, { skipHashCheck: true }))).toMatch(
       /does not match its manifest .* The file has no checksum, so it may be truncated or damaged/,
     );
   });

@@ -8,7 +8,6 @@ import { acknowledged } from '../../../src/backup/take/acknowledged.ts';
 import { removeLeftovers } from '../../../src/backup/take/part-files.ts';
 import { takeBackup } from '../../../src/backup/take/take-backup.ts';
 import { takeFromAny } from '../../../src/backup/take/take-from-any.ts';
-import { verifyBackup } from '../../../src/backup/take/verify-backup.ts';
 import { reportAndRotate } from '../../../src/cli/backup/report-and-rotate.ts';
 import { exitCode } from '../../../src/lib/errors.ts';
 import { openAdmin } from '../../../src/etcd/admin.ts';
@@ -17,6 +16,7 @@ import { startSingleEtcd, type SingleEtcd } from '../../fixtures/docker/single-e
 import { withStorageVersion } from '../../fixtures/docker/storage-version.ts';
 import { drill } from '../../fixtures/drill.ts';
 import { temporaryFolder } from '../../fixtures/snapshots.ts';
+import { verifiedAt } from '../../fixtures/verified-at.ts';
 
 let etcd: SingleEtcd;
 let client: EtcdClient;
@@ -63,7 +63,7 @@ test('a backup has its final name, is readable only by its owner, and has a corr
     sha256: readFileSync(path).subarray(-32).toString('hex'),
     sizeBytes: statSync(path).size,
   });
-  expect(await verifyBackup(path)).toMatchObject({ manifest, summary: { keys: 20 } });
+  expect(await verifiedAt(path)).toMatchObject({ manifest, summary: { keys: 20 } });
 });
 
 test('rejects a member behind the acknowledged revision, and leaves no files', async () => {

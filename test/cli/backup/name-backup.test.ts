@@ -2,10 +2,10 @@ import { renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
-import { openSnapshot } from '../../../src/backup/snapshot/open-snapshot.ts';
 import { drillHere } from '../../fixtures/drill.ts';
 import { manifest } from '../../fixtures/rehearsal.ts';
 import { goldenSnapshot, temporaryFolder, written } from '../../fixtures/snapshots.ts';
+import { verifiedAt } from '../../fixtures/verified-at.ts';
 
 async function backup(folder: string, hoursOld: number, suffix = '', more = {}): Promise<string> {
   const takenAt = new Date(Date.now() - hoursOld * 3_600_000).toISOString();
@@ -15,7 +15,7 @@ async function backup(folder: string, hoursOld: number, suffix = '', more = {}):
     suffix ? gzipSync(goldenSnapshot()) : goldenSnapshot(),
     file + suffix,
   );
-  const { sizeBytes, sha256, revision, keys, members, version } = await openSnapshot(path);
+  const { sizeBytes, sha256, revision, keys, members, version } = (await verifiedAt(path)).summary;
   const own = {
     ...manifest,
     file,

@@ -2,7 +2,7 @@ import { closeSync, constants, openSync, writeFileSync } from 'node:fs';
 import { chmod, copyFile, mkdir, truncate, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { DrillError } from '../../../lib/errors.ts';
-import { contentPath } from '../../packed/content-path.ts';
+import { contentPath } from '../../packed/snapshot-source.ts';
 import { openSnapshotFile } from '../../snapshot/snapshot-file.ts';
 import type { Database } from '../evidence.ts';
 import { termIn } from '../judge/chain.ts';
@@ -71,11 +71,14 @@ function nodeOf(path: string, content: string | object): object {
   return { Path: path || '/', Children: Object.fromEntries(children) };
 }
 
-async function copyDatabase({ name, path, transaction }: Database, to: string): Promise<void> {
+async function copyDatabase(
+  { name, path, copy, transaction }: Database,
+  to: string,
+): Promise<void> {
   if (path === undefined) return;
-  await copyFile(contentPath(path), to, constants.COPYFILE_FICLONE);
+  await copyFile(contentPath({ path, copy }), to, constants.COPYFILE_FICLONE);
   await chmod(to, 0o600);
-  if (headOf(name, path).transaction !== transaction)
+  if (headOf(name, { path, copy }).transaction !== transaction)
     throw new DrillError(`${path} changed while drill read it. Stop that etcd, or use \`--on\`.`);
   await trimDatabase(to);
 }

@@ -1,3 +1,4 @@
+import type { SnapshotSource } from '../../packed/snapshot-source.ts';
 import { readBuckets } from '../../snapshot/bolt/buckets.ts';
 import { walk } from '../../snapshot/bolt/walk.ts';
 import { openSnapshotFile } from '../../snapshot/snapshot-file.ts';
@@ -21,8 +22,8 @@ export const visitOf = (id: bigint): Uint8Array[] => [
 const [adds, removes] = [0, 1];
 
 /** Whether the guest that was removed at this index has left the database. */
-export function isReplayed({ path, index }: { path: string; index: number }): boolean {
-  using file = openSnapshotFile(path);
+export function isReplayed({ index, ...source }: SnapshotSource & { index: number }): boolean {
+  using file = openSnapshotFile(source);
   const removed = readBuckets(file.database).get('members_removed');
   if (removed === undefined) return false;
   const id = guestId(index).toString(16);

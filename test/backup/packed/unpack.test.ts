@@ -1,17 +1,14 @@
 import { randomBytes } from 'node:crypto';
-import { once } from 'node:events';
 import { existsSync, globSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
-import { resolve } from 'node:path';
-import { Worker } from 'node:worker_threads';
 import { gzipSync, zstdCompressSync } from 'node:zlib';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
-import { contentPath } from '../../../src/backup/packed/content-path.ts';
-import { unpacked } from '../../../src/backup/packed/unpacked.ts';
-import { openSnapshot } from '../../../src/backup/snapshot/open-snapshot.ts';
+import { contentPath } from '../../../src/backup/packed/snapshot-source.ts';
+import { unpack } from '../../../src/backup/packed/unpack.ts';
 import { drillHere } from '../../fixtures/drill.ts';
 import { goldenSnapshot, temporaryFolder, written } from '../../fixtures/snapshots.ts';
 import { until } from '../../fixtures/until.ts';
+import { verifiedAt } from '../../fixtures/verified-at.ts';
 
 const whole = goldenSnapshot();
 const packed = {
@@ -26,14 +23,14 @@ test.for(Object.entries(packed))(
   async ([, bytes]) => {
     using folder = temporaryFolder();
     const path = written(folder.path, bytes, "monday's backup");
-    expect(await openSnapshot(path)).toMatchObject({
+    expect((await verifiedAt(path)).summary).toMatchObject({
       path,
       sha256,
       sizeBytes: whole.length,
       keys: 191,
     });
     written(folder.path, bytes.subarray(0, 100), "monday's backup");
-    await expect(openSnapshot(path)).rejects.toMatchObject({
+    await expect(verifiedAt(path)).rejects.toMatchObject({
       code: 3,
       message: expect.stringContaining(path),
     });
@@ -45,30 +42,24 @@ test.for(Object.entries({ gzip: gzipSync, zstd: zstdCompressSync }))(
   async ([, pack]) => {
     using folder = temporaryFolder();
     const path = written(folder.path, pack(randomBytes(2e6).toString('hex')).subarray(0, -1000));
-    await expect(unpacked(path)).rejects.toThrow(`Could not unpack ${path}`);
+    await expect(unpack(path)).rejects.toThrow(`Could not unpack ${path}`);
   },
 );
 
 test('refuses a backup that unpacks to more than the limit', async () => {
   using folder = temporaryFolder();
   const path = written(folder.path, packed.gzip);
-  await expect(unpacked(path, whole.length - 1)).rejects.toThrow('which drill does not unpack');
-  await using _ = await unpacked(path, whole.length);
-  expect(readFileSync(contentPath(path)).equals(whole)).toBe(true);
+  await expect(unpack(path, whole.length - 1)).rejects.toThrow('which drill does not unpack');
+  await using backup = await unpack(path, whole.length);
+  expect(readFileSync(contentPath(backup)).equals(whole)).toBe(true);
 });
 
-test('threads find the copy, which lasts until its last user ends', async () => {
+test('the copy lasts until the backup is closed', async () => {
   using folder = temporaryFolder();
-  const path = written(folder.path, packed.gzip);
-  {
-    await using _ = await unpacked(path);
-    await openSnapshot(path);
-    const script = `import(${JSON.stringify(resolve('src/backup/packed/content-path.ts'))}).then(({ contentPath }) =>
-      require('node:worker_threads').parentPort.postMessage(contentPath(${JSON.stringify(path)})))`;
-    const [found] = (await once(new Worker(script, { eval: true }), 'message')) as [string];
-    expect(readFileSync(found).equals(whole)).toBe(true);
-  }
-  expect(contentPath(path)).toBe(path);
+  const backup = await unpack(written(folder.path, packed.gzip));
+  expect(existsSync(contentPath(backup))).toBe(true);
+  await backup[Symbol.asyncDispose]();
+  expect(existsSync(contentPath(backup))).toBe(false);
 });
 
 test('a packed backup comes through a pipe', async () => {

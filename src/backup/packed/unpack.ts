@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { DrillError, explained, messageOf } from '../../lib/errors.ts';
 import { bytes } from '../../lib/format.ts';
 import { unnamedFile } from '../../lib/unnamed-file.ts';
-import { setCopy, standardInput } from './content-path.ts';
 import { packerOf } from './packers.ts';
+import { type SnapshotSource, standardInput, type UnpackedCopy } from './snapshot-source.ts';
 
 /** Twice the largest database that etcd recommends. */
 const mostUnpackedBytes = 16 * 2 ** 30;
@@ -12,39 +12,29 @@ const mostUnpackedBytes = 16 * 2 ** 30;
 /** Says nothing about the backup. */
 export class NoRoomToUnpack extends DrillError {}
 
-const held = new Map<string, { readonly copy: Promise<AsyncDisposable>; users: number }>();
-
 /**
- * Until the result is disposed, `contentPath` leads to the snapshot in a backup that is packed or comes from the standard
- * input. Users of the same backup share one copy. Does nothing for other files. Throws a `DrillError`.
+ * Copies the snapshot out of a backup that is packed or comes from the standard input. The copy lasts until the result
+ * is disposed. Other files need none. Throws a `DrillError`.
  */
-export async function unpacked(
-  backup: string,
+export async function unpack(
+  path: string,
   mostBytes = mostUnpackedBytes,
-): Promise<AsyncDisposable> {
-  const shared = held.get(backup) ?? { copy: makeCopy(backup, mostBytes), users: 0 };
-  held.set(backup, shared);
-  shared.users += 1;
-  const copy = await shared.copy.catch((error: unknown) => {
-    held.delete(backup);
-    throw error;
-  });
-  return {
-    async [Symbol.asyncDispose]() {
-      shared.users -= 1;
-      if (shared.users > 0) return;
-      held.delete(backup);
-      await copy[Symbol.asyncDispose]();
-    },
-  };
+): Promise<SnapshotSource & AsyncDisposable> {
+  await using files = new AsyncDisposableStack();
+  const copy = await makeCopy(path, mostBytes, files);
+  const kept = files.move();
+  return { path, copy, [Symbol.asyncDispose]: () => kept.disposeAsync() };
 }
 
-async function makeCopy(backup: string, mostBytes: number): Promise<AsyncDisposable> {
-  await using files = new AsyncDisposableStack();
+async function makeCopy(
+  backup: string,
+  mostBytes: number,
+  files: AsyncDisposableStack,
+): Promise<UnpackedCopy | undefined> {
   const isPiped = backup === standardInput;
   if (isPiped && process.stdin.isTTY)
     throw new DrillError('`-` reads the backup from a pipe, but the input is a terminal.');
-  if (!isPiped && !(await isReadableFile(backup))) return files.move();
+  if (!isPiped && !(await isReadableFile(backup))) return undefined;
   const save = (chunks: AsyncIterable<Buffer>): Promise<string> =>
     explained(
       () => saved(backup, chunks, mostBytes, files),
@@ -54,11 +44,9 @@ async function makeCopy(backup: string, mostBytes: number): Promise<AsyncDisposa
   // The list of files is at the end of a zip file, so a pipe is read completely first.
   const whole = isPiped ? await save(process.stdin) : backup;
   const packer = await packerOf(whole);
-  if (packer === undefined && !isPiped) return files.move();
-  const path = packer ? await save(packer.unpack(whole)) : whole;
-  files.defer(() => setCopy(backup, undefined));
-  setCopy(backup, { path, command: packer && !isPiped ? [...packer.command, backup] : undefined });
-  return files.move();
+  if (packer === undefined) return isPiped ? { path: whole } : undefined;
+  const path = await save(packer.unpack(whole));
+  return isPiped ? { path } : { path, command: [...packer.command, backup] };
 }
 
 /** Whoever opens another path says what is wrong with it. */
