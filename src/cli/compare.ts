@@ -2,10 +2,11 @@ import { defaultReporters } from '../report/formats/create.ts';
 import { DrillError } from '../lib/errors.ts';
 import { command } from './command.ts';
 import { readFlags } from './flags.ts';
-import { runMatrix } from './matrix/run-matrix.ts';
+import { runMany } from './run-many.ts';
 import { reported, reportFailure } from './report-failure.ts';
 import { etcdSources, type RunFlags, runFlags } from './run-flags.ts';
-import { type SettledCell, type SettledRun, settleRun } from './settle-run.ts';
+import type { SettledCell, SettledRun } from '../run/settled-run.ts';
+import { settleRun } from './settle-run.ts';
 import { missingForVerdict, mostRuns, sideOf } from '../report/matrix/comparison.ts';
 import { defaultEtcdVersion } from '../docker/images/etcd-versions.ts';
 import { warnings } from './screen.ts';
@@ -83,7 +84,7 @@ export default command({
       warnings.write(
         `drill: Warning: \`--runs ${runs}\` is too few for any verdict. Use \`--runs ${enough}\` or more.\n`,
       );
-    return runMatrix(matrix, settled, compared).catch(async (error: unknown) => {
+    return runMany(matrix, settled, compared).catch(async (error: unknown) => {
       if (!reported.has(error)) await reportFailure({ ...matrix, reporter: flags.reporter }, error);
       throw error;
     });

@@ -1,7 +1,7 @@
 import { exitCode } from '../lib/errors.ts';
 import { command, json } from './command.ts';
-import { examine } from './doctor/examine.ts';
-import type { DoctorLine } from './doctor/doctor-line.ts';
+import { examine } from '../doctor/examine.ts';
+import { canRun, type DoctorLine } from '../doctor/doctor-line.ts';
 import { screen } from './screen.ts';
 
 export default command({
@@ -19,12 +19,6 @@ export default command({
     return canRun(findings) === false ? exitCode.couldNotRun : exitCode.held;
   },
 });
-
-/** Null if that was not checked. */
-export function canRun(findings: readonly DoctorLine[]): boolean | null {
-  if (findings.some((finding) => finding.state === 'missing' && finding.blocks)) return false;
-  return findings.some((finding) => 'isUnchecked' in finding) ? null : true;
-}
 
 function describe(finding: DoctorLine): string {
   const line = `${finding.state.padEnd(9)}  ${finding.subject.padEnd(16)}  ${finding.detail}`;

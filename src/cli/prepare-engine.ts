@@ -8,7 +8,7 @@ import { listRuns } from '../cluster/started/list-runs.ts';
 import { warnings } from './screen.ts';
 import { resolveEtcdImage } from '../docker/images/resolve-etcd-image.ts';
 import type { DrillRun } from '../run/drill-run.ts';
-import type { SettledCell } from './settle-run.ts';
+import type { SettledCell } from '../run/settled-run.ts';
 
 /**
  * The engine that `env` chooses, with the network flags, the toolbox image, and the images of each of `runs`. What is

@@ -25,7 +25,7 @@ import { command } from './command.ts';
 import { commandLine } from './command-line.ts';
 import { interruptSignal } from './interrupt.ts';
 import { etcdSources } from './run-flags.ts';
-import { runName } from './run-name.ts';
+import { runName } from '../run/run-name.ts';
 import {
   commandOf,
   type RehearseFlags,

@@ -15,7 +15,7 @@ import type { Screen } from '../report/formats/reporter.ts';
 import { outcomeOf, type TimelineEnd } from '../run/outcome.ts';
 import { openRecorder } from '../run/recorder.ts';
 import { interruptSignal } from './interrupt.ts';
-import { runName } from './run-name.ts';
+import { runName } from '../run/run-name.ts';
 import { say, screen, warnings } from './screen.ts';
 import { writableFolder } from './writable-folder.ts';
 

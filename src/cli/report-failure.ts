@@ -16,7 +16,7 @@ import { DrillError, exitCode, messageOf } from '../lib/errors.ts';
 import { drillVersion } from '../lib/version.ts';
 import { commandLine } from './command-line.ts';
 import { type RunFlags, runFlags } from './run-flags.ts';
-import { runName } from './run-name.ts';
+import { runName } from '../run/run-name.ts';
 import { settleRun } from './settle-run.ts';
 import { writableFolder } from './writable-folder.ts';
 import { screen, warnings } from './screen.ts';

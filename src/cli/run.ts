@@ -22,11 +22,10 @@ import { readRules } from '../alerts/read-rules.ts';
 import { alertsPlan } from './alerts-plan.ts';
 import { command } from './command.ts';
 import { beforeInterruptSignal, interruptSignal } from './interrupt.ts';
-import { isMatrix } from './matrix/planned-runs.ts';
 import { prepareEngine } from './prepare-engine.ts';
 import { reproduce } from './reproduce.ts';
 import { etcdSources, type RunFlags, runFlags } from './run-flags.ts';
-import { runName } from './run-name.ts';
+import { runName } from '../run/run-name.ts';
 import {
   admit,
   clusterName,
@@ -37,7 +36,8 @@ import {
   refuseOwnClusters,
   specOf,
 } from './shared-cluster.ts';
-import { type SettledCell, type SettledRun, settleRun } from './settle-run.ts';
+import type { SettledCell, SettledRun } from '../run/settled-run.ts';
+import { settleRun } from './settle-run.ts';
 import { screen } from './screen.ts';
 
 export default command({
@@ -82,7 +82,7 @@ async function run(flags: RunFlags): Promise<number> {
   if (only === undefined || isMatrix(flags, settled)) {
     if (shared) throw new DrillError('`--on` runs one drill at a time. Name one.');
     // Imported lazily, because a single run need not wait for the reports of many.
-    return (await import('./matrix/run-matrix.ts')).runMatrix(chosen, settled);
+    return (await import('./run-many.ts')).runMany(chosen, settled);
   }
   if (shared) await admit(flags, only.cell, shared);
   return runOne(chosen, settled, only, shared);
@@ -200,3 +200,13 @@ async function prepareNew(
     ...(compose && { compose }),
   };
 }
+
+/** Whether there is more than one run, or a flag that needs a plan. */
+const isMatrix = (flags: RunFlags, { cells }: SettledRun): boolean =>
+  cells.length > 1 ||
+  flags.list ||
+  flags.json ||
+  flags.engine.length > 0 ||
+  [flags.repeat, flags.shard, flags['retry-inconclusive'], flags.accepted, flags.resume].some(
+    (value) => value !== undefined,
+  );

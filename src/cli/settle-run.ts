@@ -10,36 +10,12 @@ import { type Cell, cellId, settled, sizesOf } from '../run/cells.ts';
 import { checkAssertions } from '../run/check-definition.ts';
 import { everyBuiltIn, type LoadedScenario, loadScenarios } from '../run/load-scenarios.ts';
 import { placeOf } from '../run/scenario-place.ts';
+import type { SettledCell, SettledRun } from '../run/settled-run.ts';
 import { needsCompose } from '../run/watch-application.ts';
 import { applyFields, type ClusterFields, readRunFields } from './cluster-fields.ts';
 import { type RunFlags, runFlags } from './run-flags.ts';
 import { settleApplication } from './settle-application.ts';
 import { writableFolder } from './writable-folder.ts';
-
-/** A cell with the cluster that it needs. */
-export interface SettledCell {
-  /** Names it in merged results. */
-  readonly id: string;
-  readonly cell: Cell;
-  readonly spec: ClusterSpec;
-  /** Per member, as `--etcd` or the drill says; `undefined` is the default version. */
-  readonly etcd: readonly [string | undefined, ...(string | undefined)[]];
-  /** Versions that the drill upgrades or downgrades to. */
-  readonly later: readonly string[];
-  /** Shown before the run, and stored in its journal and reports. */
-  readonly notices: readonly string[];
-  /** Values of `--cluster`. */
-  readonly fields: readonly string[];
-}
-
-/** The flags and the configuration, checked before any container starts. */
-export interface SettledRun {
-  readonly cells: readonly SettledCell[];
-  readonly seed: number;
-  readonly timeoutMs: number;
-  readonly operations: number;
-  readonly output: string;
-}
 
 /** `isCompared`: with the settings of each drill for `drill compare`. */
 export async function settleRun(

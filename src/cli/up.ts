@@ -18,7 +18,7 @@ import type { FlagTable, FlagValues } from './flags.ts';
 import { imagesFor } from './prepare-engine.ts';
 import { interruptSignal } from './interrupt.ts';
 import { clusterFlags, etcdSources, runFlags } from './run-flags.ts';
-import { runName } from './run-name.ts';
+import { runName } from '../run/run-name.ts';
 import { etcdPerMember } from './settle-run.ts';
 import { unwind } from '../lib/unwind.ts';
 import { tellResult } from '../run/run-cell.ts';

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { readFolders } from '../../src/cli/matrix/read-folders.ts';
+import { readFolders } from '../../src/matrix/read-folders.ts';
 import { codeOfDay } from '../../src/gameday/judge-day.ts';
 import { planSchema } from '../../src/gameday/plan.ts';
 import { type GameDayOptions, runGameDay } from '../../src/gameday/run-game-day.ts';

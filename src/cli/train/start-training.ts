@@ -7,7 +7,7 @@ import { ensureToolbox } from '../../docker/images/ensure-toolbox.ts';
 import { exerciseOf } from '../../training/exercises.ts';
 import type { TrainingPlan } from '../../training/training.ts';
 import { imagesFor } from '../prepare-engine.ts';
-import { runName } from '../run-name.ts';
+import { runName } from '../../run/run-name.ts';
 
 /** Everything that an exercise needs, checked and built before it starts. */
 export async function prepareTraining(

@@ -9,8 +9,8 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { refuseRetagged } from '../../../src/cli/matrix/cell-digests.ts';
-import type { SettledCell } from '../../../src/cli/settle-run.ts';
+import { refuseRetagged } from '../../../src/matrix/cell-digests.ts';
+import type { SettledCell } from '../../../src/run/settled-run.ts';
 import { contentDigest } from '../../../src/docker/images/from-directory.ts';
 import { quoted } from '../../../src/lib/advice.ts';
 import { withImports } from '../../../src/run/import-file.ts';

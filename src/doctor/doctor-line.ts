@@ -1,7 +1,7 @@
-import type { Engine } from '../../docker/engine.ts';
-import { runOnce, type OneShot } from '../../docker/run-once.ts';
-import { engineErrorText } from '../../docker/docker-errors.ts';
-import { DrillError } from '../../lib/errors.ts';
+import type { Engine } from '../docker/engine.ts';
+import { runOnce, type OneShot } from '../docker/run-once.ts';
+import { engineErrorText } from '../docker/docker-errors.ts';
+import { DrillError } from '../lib/errors.ts';
 
 export type DoctorLine = { readonly subject: string; readonly detail: string } & (
   | { readonly state: 'ok' }
@@ -15,6 +15,12 @@ export type DoctorLine = { readonly subject: string; readonly detail: string } &
   /** Something needs attention. `isUnchecked`: it hides whether drills can run; otherwise, all can. */
   | { readonly state: 'attention'; readonly remedy: string; readonly isUnchecked?: true }
 );
+
+/** Whether `drill run partition` can run; null if that was not checked. */
+export function canRun(findings: readonly DoctorLine[]): boolean | null {
+  if (findings.some((finding) => finding.state === 'missing' && finding.blocks)) return false;
+  return findings.some((finding) => 'isUnchecked' in finding) ? null : true;
+}
 
 export interface ProbeContext {
   readonly engine: Engine;

@@ -1,8 +1,8 @@
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { describe, expect, test } from 'vitest';
-import { capabilities, freeDisk, leftovers } from '../../src/cli/doctor/examine.ts';
-import { kernelFeatures, probeFeature } from '../../src/cli/doctor/kernel-features.ts';
+import { capabilities, freeDisk, leftovers } from '../../src/doctor/examine.ts';
+import { kernelFeatures, probeFeature } from '../../src/doctor/kernel-features.ts';
 import { connectEngine } from '../../src/docker/connect-engine.ts';
 import { labels } from '../../src/docker/engine.ts';
 import { ensureToolbox } from '../../src/docker/images/ensure-toolbox.ts';

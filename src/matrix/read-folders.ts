@@ -1,13 +1,13 @@
 import { dirname, join, resolve, sep } from 'node:path';
-import { daySchema } from '../../gameday/day.ts';
-import { codeOfDay, judgeDay } from '../../gameday/judge-day.ts';
-import { dayFile } from '../../gameday/write-report.ts';
-import { explained } from '../../lib/errors.ts';
-import { readText, sizeLimits } from '../../lib/read-text.ts';
-import { type Plan, planFile, plannedSeeds, readPlan } from '../../record/plan.ts';
-import { amount } from '../../lib/format.ts';
-import { type EarlierResult, isIn, readEarlier } from '../../report/matrix/earlier-results.ts';
-import type { Finding, MergeInputs, NamedRun } from '../../report/matrix/merge-inputs.ts';
+import { daySchema } from '../gameday/day.ts';
+import { codeOfDay, judgeDay } from '../gameday/judge-day.ts';
+import { dayFile } from '../gameday/write-report.ts';
+import { explained } from '../lib/errors.ts';
+import { readText, sizeLimits } from '../lib/read-text.ts';
+import { type Plan, planFile, plannedSeeds, readPlan } from '../record/plan.ts';
+import { amount } from '../lib/format.ts';
+import { type EarlierResult, isIn, readEarlier } from '../report/matrix/earlier-results.ts';
+import type { Finding, MergeInputs, NamedRun } from '../report/matrix/merge-inputs.ts';
 import {
   emptyRuns,
   filesIn,
@@ -19,7 +19,7 @@ import {
   readRuns,
   type RunResult,
   silentMs,
-} from '../../report/matrix/results.ts';
+} from '../report/matrix/results.ts';
 
 /** All that `drill merge` judges. An earlier result in the folders counts as what it was made from. */
 export async function readFolders(folders: readonly string[], output: string) {

@@ -1,4 +1,4 @@
-import type { OneShot } from '../../docker/run-once.ts';
+import type { OneShot } from '../docker/run-once.ts';
 import { type DoctorLine, type ProbeContext, tryScript } from './doctor-line.ts';
 
 /** What the kernel of the Docker host must support for a family of faults. */

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { acceptedBugs } from '../../src/cli/accepted-bugs.ts';
+import { acceptedBugs } from '../../src/matrix/accepted-bugs.ts';
 import { temporaryFolder } from '../fixtures/snapshots.ts';
 
 const read = (changed: string) => {

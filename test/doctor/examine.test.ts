@@ -1,7 +1,7 @@
 import { expect, test, vi } from 'vitest';
-import { canRun } from '../../src/cli/doctor.ts';
-import { hostFindings, loadFinding } from '../../src/cli/doctor/examine.ts';
-import { type KernelFeature, kernelFeatures } from '../../src/cli/doctor/kernel-features.ts';
+import { canRun } from '../../src/doctor/doctor-line.ts';
+import { hostFindings, loadFinding } from '../../src/doctor/examine.ts';
+import { type KernelFeature, kernelFeatures } from '../../src/doctor/kernel-features.ts';
 
 const ok = { state: 'ok', subject: 'cgroups', detail: '' } as const;
 const unchecked = { ...ok, state: 'attention', remedy: '', isUnchecked: true } as const;

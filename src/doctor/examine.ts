@@ -1,12 +1,12 @@
 import gte from 'semver/functions/gte.js';
-import { listRuns } from '../../cluster/started/list-runs.ts';
-import { findEngine } from '../../docker/connect-engine.ts';
-import { type Engine, labels } from '../../docker/engine.ts';
-import { defaultEtcdVersion, publishedImages } from '../../docker/images/etcd-versions.ts';
-import { findImage } from '../../docker/images/find-or-build.ts';
-import { toolboxRecipe } from '../../docker/images/toolbox-recipe.ts';
-import { messageOf } from '../../lib/errors.ts';
-import { amount } from '../../lib/format.ts';
+import { listRuns } from '../cluster/started/list-runs.ts';
+import { findEngine } from '../docker/connect-engine.ts';
+import { type Engine, labels } from '../docker/engine.ts';
+import { defaultEtcdVersion, publishedImages } from '../docker/images/etcd-versions.ts';
+import { findImage } from '../docker/images/find-or-build.ts';
+import { toolboxRecipe } from '../docker/images/toolbox-recipe.ts';
+import { messageOf } from '../lib/errors.ts';
+import { amount } from '../lib/format.ts';
 import { type DoctorLine, type ProbeContext, tryScript } from './doctor-line.ts';
 import { kernelFeatures, probeFeature } from './kernel-features.ts';
 

@@ -1,10 +1,10 @@
-import { duration, visible } from '../../lib/format.ts';
-import type { ReporterContext } from '../../report/formats/reporter.ts';
-import { layoutOf, toneStyle } from '../../report/formats/terminal/layout.ts';
-import { liveScreen } from '../../report/formats/terminal/live.ts';
-import { outcomeLook } from '../../report/looks.ts';
-import { findingOf, lookOfRun } from '../../report/matrix/run-status.ts';
-import type { RunResult } from '../../report/matrix/results.ts';
+import { duration, visible } from '../lib/format.ts';
+import type { ReporterContext } from '../report/formats/reporter.ts';
+import { layoutOf, toneStyle } from '../report/formats/terminal/layout.ts';
+import { liveScreen } from '../report/formats/terminal/live.ts';
+import { outcomeLook } from '../report/looks.ts';
+import { findingOf, lookOfRun } from '../report/matrix/run-status.ts';
+import type { RunResult } from '../report/matrix/results.ts';
 
 export type Progress = ReturnType<typeof matrixProgress>;
 

@@ -1,21 +1,20 @@
 import { resolve } from 'node:path';
-import { binariesIn, contentDigest } from '../../docker/images/from-directory.ts';
-import { DrillError } from '../../lib/errors.ts';
-import type { Plan } from '../../record/plan.ts';
-import { flagIn, type RunResult, sourceOf } from '../../report/matrix/results.ts';
-import { withImports } from '../../run/import-file.ts';
-import { builtInNames } from '../../run/load-scenarios.ts';
-import { commandLine } from '../command-line.ts';
-import type { Images } from '../prepare-engine.ts';
-import { guestFlags, type RunFlags, runFlags } from '../run-flags.ts';
-import type { SettledCell } from '../settle-run.ts';
+import { binariesIn, contentDigest } from '../docker/images/from-directory.ts';
+import { DrillError } from '../lib/errors.ts';
+import type { Plan } from '../record/plan.ts';
+import { type RunResult, sourceOf } from '../report/matrix/results.ts';
+import { withImports } from '../run/import-file.ts';
+import { builtInNames } from '../run/load-scenarios.ts';
+import type { DrillRun } from '../run/drill-run.ts';
+import type { SettledCell } from '../run/settled-run.ts';
+import type { Launcher } from './matrix-request.ts';
 
 /** By cell: what its id does not tell, namely the content of its scenario, with its imports, of alert rules and of local binaries. */
 export type CellDigests = ReadonlyMap<string, string | undefined>;
 
 export async function cellDigests(
   cells: readonly SettledCell[],
-  { alerts }: RunFlags,
+  alerts: string | undefined,
 ): Promise<CellDigests> {
   const digests = new Map<string, string | undefined>();
   for (const { id, cell, etcd, later } of cells) {
@@ -63,26 +62,16 @@ export async function refuseEditedScenario(
   }
 }
 
-const mayDiffer = new Set([
-  // They choose the cell and the seed.
-  ...'set short control power-cuts members etcd cluster tls auth kubernetes seed'.split(' '),
-  // They do not change what is tested.
-  ...'publish subnet keep-data timeout prometheus'.split(' '),
-  ...Object.keys(guestFlags),
-]);
-
-/** Every other flag that reaches a run must be as in its recorded command. A scenario file may have the name of a built-in drill. */
+/** Flags that change what is tested must be as in the recorded commands. A scenario file may have the name of a built-in drill. */
 export function refuseOtherFlags(
   cells: readonly SettledCell[],
   done: readonly RunResult[],
-  flags: RunFlags,
+  launcher: Launcher,
 ): void {
-  const now = commandLine('run', runFlags, flags);
-  const fixed = Object.keys(runFlags).filter((name) => !mayDiffer.has(name));
   const isBuiltIn = (source = ''): boolean => builtInNames().includes(source);
   for (const { id, cell } of cells)
     for (const run of done.filter((each) => each.cell === id)) {
-      const changed = fixed.find((name) => flagIn(run.json.command, name) !== flagIn(now, name));
+      const changed = launcher.changedFlag(run.json.command);
       if (changed) throw cannotResume(id, `\`--${changed}\``);
       if (isBuiltIn(sourceOf(run)) !== isBuiltIn(cell.source))
         throw cannotResume(id, 'its scenario');
@@ -106,7 +95,7 @@ export function refuseOtherSide(before: Plan, cells: readonly SettledCell[]): vo
 export async function refuseRetagged(
   cells: readonly SettledCell[],
   done: readonly RunResult[],
-  imagesOf: (cell: SettledCell) => Promise<Images['images'] | undefined>,
+  imagesOf: (cell: SettledCell) => Promise<DrillRun['images'] | undefined>,
 ): Promise<void> {
   for (const settled of cells) {
     const { id, etcd, later } = settled;

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { plannedRuns, readShard } from '../../src/cli/matrix/planned-runs.ts';
+import { plannedRuns, readShard } from '../../src/matrix/planned-runs.ts';
 import { readFlags } from '../../src/cli/flags.ts';
 import { runFlags } from '../../src/cli/run-flags.ts';
 import { settleRun } from '../../src/cli/settle-run.ts';

@@ -1,8 +1,7 @@
-import { readMeasured } from '../../run/measured.ts';
-import { DrillError } from '../../lib/errors.ts';
-import { seedOf } from '../../record/plan.ts';
-import type { RunFlags } from '../run-flags.ts';
-import type { SettledCell, SettledRun } from '../settle-run.ts';
+import { readMeasured } from '../run/measured.ts';
+import { DrillError } from '../lib/errors.ts';
+import { seedOf } from '../record/plan.ts';
+import type { SettledCell, SettledRun } from '../run/settled-run.ts';
 
 export interface PlannedRun {
   readonly settled: SettledCell;
@@ -12,16 +11,6 @@ export interface PlannedRun {
   /** Which part of `--shard` it belongs to, from 1. */
   readonly shard: number;
 }
-
-/** Whether there is more than one run, or a flag that needs a plan. */
-export const isMatrix = (flags: RunFlags, { cells }: SettledRun): boolean =>
-  cells.length > 1 ||
-  flags.list ||
-  flags.json ||
-  flags.engine.length > 0 ||
-  [flags.repeat, flags.shard, flags['retry-inconclusive'], flags.accepted, flags.resume].some(
-    (value) => value !== undefined,
-  );
 
 /**
  * Every run of every shard. An interrupted command has seen most cells, because repetitions come last. Every other

@@ -1,5 +1,6 @@
 import { expect, onTestFinished, test } from 'vitest';
-import { countFailures, failedAmong, hasFailed, withLast } from '../../src/cli/shrink.ts';
+import { countFailures, failedAmong, hasFailed } from '../../src/chaos/replay.ts';
+import { withLast } from '../../src/chaos/shrink.ts';
 import type { Found } from '../../src/chaos/scenario-file.ts';
 import type { Verdict } from '../../src/record/verdict.ts';
 import type { RunJson } from '../../src/report/formats/run-json.ts';
@@ -59,10 +60,14 @@ test('a sequence that has failed once does not count as one that never fails', (
 });
 
 test('a sequence that is always inconclusive does not end the search', async () => {
-  const replays = { runs: 4, enough: 1, workers: 2, interrupt: new AbortController().signal };
+  const unclear: number[] = [];
+  const onUnclear = (count: number) => unclear.push(count);
+  const interrupt = new AbortController().signal;
+  const replays = { runs: 4, enough: 1, workers: 2, interrupt, onUnclear };
   expect(await countFailures(async () => undefined, replays)).toEqual({ runs: 0, failures: 0 });
   expect(await countFailures(async () => false, replays)).toEqual({ runs: 4, failures: 0 });
   expect(await countFailures(async () => true, replays)).toEqual({ runs: 2, failures: 2 });
+  expect(unclear).toEqual([16]);
 });
 
 test('names only the checks that failed in a replay', () => {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { runName } from '../../src/cli/run-name.ts';
+import { runName } from '../../src/run/run-name.ts';
 
 test.for([
   ['regression/18667', 'regression-18667'],
