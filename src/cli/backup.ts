@@ -1,7 +1,8 @@
 import { resolve } from 'node:path';
+import { backupsIfAny } from '../backup/take/backup-folder.ts';
 import { removeLeftovers } from '../backup/take/part-files.ts';
 import { readRetention } from '../backup/take/read-retention.ts';
-import { backupsIfAny, rotate } from '../backup/take/rotate.ts';
+import { rotate } from '../backup/take/rotate.ts';
 import { takeFromAny } from '../backup/take/take-from-any.ts';
 import { openClient } from '../etcd/client.ts';
 import { exitCode } from '../lib/errors.ts';

@@ -9,9 +9,9 @@ import { type LostKey, lostKeys, noLosses } from '../backup/recover/lost-keys.ts
 import { readChanges } from '../backup/recover/read-changes.ts';
 import { usedNamespaces } from '../backup/recover/namespaces.ts';
 import { writeBack } from '../backup/recover/write-back.ts';
+import { backupsIn } from '../backup/take/backup-folder.ts';
 import { openBackup, type OpenedBackup } from '../backup/take/open-backup.ts';
 import { hasOtherHistory } from '../backup/take/other-history.ts';
-import { backupsIn } from '../backup/take/rotate.ts';
 import { findSplit } from '../etcd/split-cluster.ts';
 import { verifyBackup } from '../backup/take/verify-backup.ts';
 import { byCluster } from '../etcd/by-cluster.ts';

@@ -1,6 +1,7 @@
 import { basename, join, resolve } from 'node:path';
 import { createInterface } from 'node:readline/promises';
 import minorOf from 'semver/functions/minor.js';
+import { backupsIfAny } from '../backup/take/backup-folder.ts';
 import {
   identityOf,
   newestBackup,
@@ -8,7 +9,6 @@ import {
   oldestBackupMs,
   whyForeign,
 } from '../backup/take/newest-backup.ts';
-import { backupsIfAny } from '../backup/take/rotate.ts';
 import { requireIntact } from '../backup/take/verify-backup.ts';
 import { readClusterFile } from '../cluster/external/cluster-file.ts';
 import { settingOf } from '../etcd/settings.ts';

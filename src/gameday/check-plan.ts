@@ -2,9 +2,9 @@ import { accessSync, constants, existsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { openSnapshot } from '../backup/snapshot/open-snapshot.ts';
 import { needsRoot } from '../backup/take/acknowledged.ts';
+import { backupsIfAny, type KeptBackup } from '../backup/take/backup-folder.ts';
 import { oldestBackupMs, identityOf } from '../backup/take/newest-backup.ts';
 import { openBackup } from '../backup/take/open-backup.ts';
-import { backupsIfAny, type KeptBackup } from '../backup/take/rotate.ts';
 import {
   requireExternal,
   requireHealthy,

@@ -1,4 +1,5 @@
-import { isWhole } from '../backup/take/manifest.ts';
+import { backupsIfAny, type KeptBackup } from '../backup/take/backup-folder.ts';
+import { type BackupDoubt, chooseNewest } from '../backup/take/choose-newest.ts';
 import {
   type Identity,
   newerWithoutManifest,
@@ -7,7 +8,6 @@ import {
   withSafeTargets,
   withSubfolders,
 } from '../backup/take/newest-backup.ts';
-import { backupsIfAny, type KeptBackup } from '../backup/take/rotate.ts';
 import { DrillError, exitCode } from '../lib/errors.ts';
 import { amount } from '../lib/format.ts';
 
@@ -24,53 +24,54 @@ export async function requireNewest(
   const all = byFolder.flat();
   const cluster = byFolder.reduce((safe, each) => withSafeTargets(each, safe), identity);
   const backups = await (isOwn ? likeFirstFolder : withoutTwins)(byFolder, cluster);
-  const found = await backupToRehearse(backups, cluster, isOwn);
-  if (found === undefined) {
-    await refuseUnknown(folders, all);
-    const meant = backups.filter(
-      ({ manifest }) => isOwn || manifest.clusterId === cluster.clusterId,
-    );
-    const damaged = meant.find(({ isComplete }) => !isComplete);
-    if (!damaged) refuseUnfit(meant.find(isUnfit));
-    throw new DrillError(
-      damaged
-        ? `The backup ${damaged.path} is incomplete or missing, and no complete one in ${folder} can stand in for it. Take a new one.`
-        : `There is no complete backup of this cluster in ${folder}. Take one with \`drill backup\`, or let an earlier stage do it.`,
-      exitCode.violated,
-    );
-  }
-  const { clusterId } = found.manifest;
-  const newer = backups.filter(
-    (each) =>
-      isNewer(each, found) &&
-      // Any cluster may be meant if it is not that of the day, and a restore changes the id.
-      (each.manifest.clusterId === clusterId || clusterId !== cluster.clusterId),
+  const own = await newestOf(backups, cluster, Date.now());
+  // A day that starts its own cluster may rehearse the backups of any other one.
+  const isAnyMeant = isOwn && own === undefined;
+  const ofCluster = backups.filter(({ manifest }) => manifest.clusterId === cluster.clusterId);
+  // If the newest one is of another cluster with this id, no older one counts either.
+  const meant = own ? ofCluster : ofCluster.filter((each) => !newestBackup([each], Date.now()));
+  const { newest, doubts } = await chooseNewest(
+    {
+      backups: isAnyMeant ? backups : meant,
+      clusterIds: [],
+      findUnknown: (good) => newerWithoutManifest(folders, all, good),
+    },
+    Date.now(),
   );
-  const damaged = newer.find(({ isComplete }) => !isComplete);
-  if (damaged)
-    throw new DrillError(
-      `The backup ${damaged.path} is incomplete or missing, and no newer one is complete. Take a new one.`,
-      exitCode.violated,
-    );
-  refuseUnfit(newer[0]);
-  await refuseUnknown(folders, all, found);
-  return found;
+  for (const doubt of doubts) refuseUnusable(doubt);
+  if (newest !== undefined) return newest;
+  throw new DrillError(
+    `There is no complete backup of this cluster in ${folder}. Take one with \`drill backup\`, or let an earlier stage do it.`,
+    exitCode.violated,
+  );
 }
 
-const isUnfit = ({ manifest }: KeptBackup): boolean =>
-  !isWhole(manifest) || Date.parse(manifest.takenAt) > Date.now();
-
-function refuseUnfit(unfit: KeptBackup | undefined): void {
-  if (unfit === undefined) return;
-  const { survivor, lostKeys, orphanedKeys, takenAt } = unfit.manifest;
-  const newest = `The newest backup, ${unfit.path},`;
+/** A rehearsal changes nothing, so it does not matter how the newest backup compares with earlier ones. */
+function refuseUnusable(doubt: BackupDoubt): void {
+  if ('earlier' in doubt) return;
+  if (doubt.code === 'no-manifest')
+    throw new DrillError(
+      `${doubt.path} has no valid manifest, and may be the newest backup of this cluster. Take a new one with \`drill backup\`, or move this file away. \`drill rehearse\` also tries files without a manifest.`,
+      exitCode.inconclusive,
+    );
+  const { path, manifest } = doubt.backup;
+  const { survivor, lostKeys, orphanedKeys, takenAt } = manifest;
+  if (doubt.code === 'incomplete')
+    throw new DrillError(
+      `The backup ${path} is incomplete or missing, and no newer one is complete. Take a new one.`,
+      exitCode.violated,
+    );
+  const newest = `The newest backup, ${path},`;
   if (lostKeys ?? orphanedKeys)
     throw new DrillError(
       `${newest} ${lostKeys ? `lacks ${amount(lostKeys, 'key')}` : 'lacks the lease of a key'}. \`drill diagnose --backup DIR\` says what to do.`,
       exitCode.violated,
     );
+  const origin = survivor ? 'is of a survivor' : 'was rescued';
   throw new DrillError(
-    `${newest} ${survivor ? 'is of a survivor and may lack writes. Take a new one' : `has a time that lies in the future (${takenAt}). Correct the clock, or move this file away`}.`,
+    doubt.code === 'future'
+      ? `${newest} has a time that lies in the future (${takenAt}). Correct the clock, or move this file away.`
+      : `${newest} ${origin} and may lack writes. Take a new one.`,
     exitCode.inconclusive,
   );
 }
@@ -83,7 +84,8 @@ type ByFolder = readonly (readonly KeptBackup[])[];
 /** A day that starts its own cluster may rehearse any backup, so the named folder tells which cluster is meant. */
 async function likeFirstFolder(byFolder: ByFolder, cluster: Identity): Promise<KeptBackup[]> {
   const [first = [], ...below] = byFolder;
-  const id = ((await backupToRehearse(first, cluster, true)) ?? first[0])?.manifest.clusterId;
+  const newest = (await newestOf(first, cluster, Date.now())) ?? newestBackup(first, Date.now());
+  const id = (newest ?? first[0])?.manifest.clusterId;
   const isMeant = ({ manifest }: KeptBackup) => id === undefined || manifest.clusterId === id;
   return [...first, ...below.flat().filter(isMeant)];
 }
@@ -120,28 +122,3 @@ async function areOfOthers(backups: readonly KeptBackup[], cluster: Identity): P
     if (!each.isComplete || (await newestOf([each], cluster, Date.now()))) return false;
   return true;
 }
-
-async function refuseUnknown(
-  folders: readonly string[],
-  backups: readonly KeptBackup[],
-  newest?: KeptBackup,
-): Promise<void> {
-  const unknown = await newerWithoutManifest(folders, backups, newest);
-  if (unknown !== undefined)
-    throw new DrillError(
-      `${unknown} has no valid manifest, and may be the newest backup of this cluster. Take a new one with \`drill backup\`, or move this file away. \`drill rehearse\` also tries files without a manifest.`,
-      exitCode.inconclusive,
-    );
-}
-
-/**
- * The newest complete backup of the cluster. On a day that starts its own cluster, teams also rehearse the backups of
- * other ones.
- */
-export const backupToRehearse = async (
-  backups: readonly KeptBackup[],
-  cluster: Identity,
-  isOwn: boolean,
-  nowMs = Date.now(),
-): Promise<KeptBackup | undefined> =>
-  (await newestOf(backups, cluster, nowMs)) ?? (isOwn ? newestBackup(backups, nowMs) : undefined);

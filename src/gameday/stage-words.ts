@@ -1,6 +1,6 @@
 import { join } from 'node:path';
+import type { KeptBackup } from '../backup/take/backup-folder.ts';
 import { oldestBackupMs } from '../backup/take/newest-backup.ts';
-import type { KeptBackup } from '../backup/take/rotate.ts';
 import { type Duration, durationMs, durationText, formatDuration } from '../lib/duration.ts';
 import { defaultReporterFlags } from '../report/formats/create.ts';
 import { requireNewest } from './choose-backup.ts';

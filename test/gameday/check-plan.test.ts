@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import type { KeptBackup } from '../../src/backup/take/rotate.ts';
+import type { KeptBackup } from '../../src/backup/take/backup-folder.ts';
 import { type Lacks, lacksOfHost } from '../../src/cluster/external/limits.ts';
 import type { HostEtcd } from '../../src/cluster/external/host-process.ts';
 import { identifyMembers } from '../../src/cluster/external/identify-members.ts';

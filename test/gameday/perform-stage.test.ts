@@ -11,9 +11,10 @@ import { dirname, join, resolve } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { onlyOwnKeys } from '../../src/backup/rehearse/only-own-keys.ts';
 import { openSnapshot } from '../../src/backup/snapshot/open-snapshot.ts';
-import type { KeptBackup } from '../../src/backup/take/rotate.ts';
+import type { KeptBackup } from '../../src/backup/take/backup-folder.ts';
+import { newestOf } from '../../src/backup/take/newest-backup.ts';
 import { faultsOf } from '../../src/facts/faults.ts';
-import { backupToRehearse, requireNewest } from '../../src/gameday/choose-backup.ts';
+import { requireNewest } from '../../src/gameday/choose-backup.ts';
 import { afterFault, performStage, resultOf } from '../../src/gameday/perform-stage.ts';
 import { current, type Place } from '../../src/gameday/place.ts';
 import type { Stage } from '../../src/gameday/plan.ts';
@@ -49,11 +50,9 @@ test('rehearses the newest complete backup of this cluster', async () => {
   ];
   const nowMs = Date.parse('2026-12-08T10:00:00.000Z');
   const own = { clusterId: 'own', revision: 700, askedMs: nowMs, targets: [] };
-  expect((await backupToRehearse(backups, own, false, nowMs))?.path).toBe('own-2');
-  expect((await backupToRehearse(backups, own, true, nowMs))?.path).toBe('own-2');
+  expect((await newestOf(backups, own, nowMs))?.path).toBe('own-2');
   const third = { ...own, clusterId: 'third' };
-  expect(await backupToRehearse(backups, third, false, nowMs)).toBeUndefined();
-  expect((await backupToRehearse(backups, third, true, nowMs))?.path).toBe('other-4');
+  expect(await newestOf(backups, third, nowMs)).toBeUndefined();
 });
 
 test('rehearses no backup from before the cluster lost its data, but one of the same day', async () => {
@@ -61,10 +60,8 @@ test('rehearses no backup from before the cluster lost its data, but one of the 
   const anew = { clusterId: 'own', revision: 150, askedMs, targets: [] };
   const nowMs = askedMs + 7 * 86_400_000;
   const [old, before] = [backup('own', 1), backup('own', 4)];
-  expect(await backupToRehearse([before, old], anew, false, nowMs)).toBeUndefined();
-  expect((await backupToRehearse([before, old, backup('own', 6)], anew, false, nowMs))?.path).toBe(
-    'own-6',
-  );
+  expect(await newestOf([before, old], anew, nowMs)).toBeUndefined();
+  expect((await newestOf([before, old, backup('own', 6)], anew, nowMs))?.path).toBe('own-6');
 });
 
 const ofFault = { t: 1, fault: 'f1', reason: 'no answer' };

@@ -26,12 +26,12 @@ function backup(folder: string, day: number, changes: Partial<Manifest> = {}): s
 
 test('a folder means its newest backup, without subfolders', async () => {
   using folder = temporaryFolder();
-  await expect(chooseBackup(folder.path, [], nowMs)).rejects.toThrow('has no backup');
+  await expect(chooseBackup(folder.path, [], { nowMs })).rejects.toThrow('has no backup');
   backup(folder.path, 10, { clusterId: 'before a restore' });
   const newest = backup(folder.path, 11, { keys: 50 });
   mkdirSync(join(folder.path, 'before-restore'));
   backup(join(folder.path, 'before-restore'), 12);
-  expect((await chooseBackup(folder.path, ['b', 'a'], nowMs)).path).toBe(newest);
+  expect((await chooseBackup(folder.path, ['b', 'a'], { nowMs })).path).toBe(newest);
 });
 
 test.each<[string, Partial<Manifest>, string[]]>([
@@ -45,7 +45,7 @@ test.each<[string, Partial<Manifest>, string[]]>([
   using folder = temporaryFolder();
   backup(folder.path, 10);
   backup(folder.path, 11, changes);
-  await expect(chooseBackup(folder.path, clusterIds, nowMs)).rejects.toThrow(
+  await expect(chooseBackup(folder.path, clusterIds, { nowMs })).rejects.toThrow(
     new RegExp(`${nameOf(11)}, ${doubt}.* ${nameOf(10)}, with 100 keys`),
   );
 });
@@ -55,12 +55,12 @@ test('names both backups if the newest one is damaged or truncated', async () =>
   backup(folder.path, 10);
   const newest = backup(folder.path, 11);
   const both = (doubt: string) => new RegExp(`${nameOf(11)}, ${doubt}.* ${nameOf(10)}`);
-  const choice = await chooseBackup(folder.path, [], nowMs);
+  const choice = await chooseBackup(folder.path, [], { nowMs });
   await expect(choice.verify(new AsyncDisposableStack())).rejects.toThrow(
     both('cannot be restored'),
   );
   truncateSync(newest, 2);
-  await expect(chooseBackup(folder.path, [], nowMs)).rejects.toThrow(
+  await expect(chooseBackup(folder.path, [], { nowMs })).rejects.toThrow(
     both('is missing or has another size'),
   );
 });
@@ -69,14 +69,29 @@ test('names the last backup from before the cluster began anew under its id', as
   using folder = temporaryFolder();
   backup(folder.path, 10, { revision: 7 });
   for (const day of [11, 12]) backup(folder.path, day, { revision: 1, keys: 0 });
-  await expect(chooseBackup(folder.path, ['a'], nowMs)).rejects.toThrow(
+  await expect(chooseBackup(folder.path, ['a'], { nowMs })).rejects.toThrow(
     new RegExp(`${nameOf(12)}, is at revision 1, but the cluster had reached 7 .* ${nameOf(10)}`),
   );
+});
+
+test('refuses if the keys fell by more than half within a week, unless it may warn', async () => {
+  using folder = temporaryFolder();
+  backup(folder.path, 10, { keys: 5000 });
+  backup(folder.path, 11, { keys: 3 });
+  const newest = backup(folder.path, 17, { keys: 3 });
+  const both = new RegExp(`${nameOf(17)}, has only 3 keys.* ${nameOf(10)}, with 5,000 keys`);
+  await expect(chooseBackup(folder.path, ['a'], { nowMs })).rejects.toThrow(both);
+  const warnings: string[] = [];
+  const warn = (message: string) => void warnings.push(message);
+  expect((await chooseBackup(folder.path, [], { nowMs, warn })).path).toBe(newest);
+  expect(warnings).toEqual([expect.stringMatching(both)]);
+  const later = backup(folder.path, 18, { keys: 3 });
+  expect((await chooseBackup(folder.path, ['a'], { nowMs })).path).toBe(later);
 });
 
 test('a point in time is passed over', async () => {
   using folder = temporaryFolder();
   const newest = backup(folder.path, 10);
   backup(folder.path, 11, { rescued: { logs: [], lastEntry: 9, doubts: [], isPointInTime: true } });
-  expect((await chooseBackup(folder.path, [], nowMs)).path).toBe(newest);
+  expect((await chooseBackup(folder.path, [], { nowMs })).path).toBe(newest);
 });

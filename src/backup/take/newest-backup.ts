@@ -6,9 +6,9 @@ import { DrillError } from '../../lib/errors.ts';
 import { NoRoomToUnpack } from '../packed/unpack.ts';
 import { beginsLikeMeta } from '../snapshot/bolt/meta.ts';
 import { openSnapshot } from '../snapshot/open-snapshot.ts';
+import { type KeptBackup, takenMs } from './backup-folder.ts';
 import { isWhole, type Manifest } from './manifest.ts';
 import { hasOtherHistory } from './other-history.ts';
-import { type KeptBackup, takenMs } from './rotate.ts';
 import { requireIntact } from './verify-backup.ts';
 
 /**

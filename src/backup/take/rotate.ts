@@ -1,18 +1,13 @@
-import { existsSync, statSync } from 'node:fs';
-import { readdir, rm } from 'node:fs/promises';
-import { join } from 'node:path';
-import { codeOf, DrillError, type ExitCode, explained, messageOf } from '../../lib/errors.ts';
+import { existsSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
+import { basename, dirname, join } from 'node:path';
+import { DrillError, explained } from '../../lib/errors.ts';
 import { amount, count } from '../../lib/format.ts';
-import { packers } from '../packed/packers.ts';
+import { NoRoomToUnpack, unpack } from '../packed/unpack.ts';
 import { openSnapshot } from '../snapshot/open-snapshot.ts';
-import {
-  isPointInTime,
-  isWhole,
-  manifestPath,
-  readManifest,
-  type Manifest,
-  type Taken,
-} from './manifest.ts';
+import { backupsIn, type KeptBackup, packedCopyOf, takenMs } from './backup-folder.ts';
+import { lineageOf } from './lineage.ts';
+import { isPointInTime, isWhole, manifestPath, type Taken } from './manifest.ts';
 import { hasSameOrigin } from './same-origin.ts';
 
 /** A backup is removed if neither rule keeps it; without any rule, none is removed. */
@@ -22,14 +17,9 @@ export interface Retention {
   readonly last?: number;
 }
 
-export interface KeptBackup extends Taken {
-  /** The file exists, and has the size in the manifest. */
-  readonly isComplete: boolean;
-}
-
 /**
- * Returns the backups that no rule keeps. Never the one just taken, because only that one is known to
- * be intact, and never those of other clusters, or of the future: their age is unknown. A survivor may lack writes, so
+ * Returns the backups of a cluster that no rule keeps. Never the one just taken, because only that one is known to
+ * be intact, and never those of the future: their age is unknown. A survivor may lack writes, so
  * the newest backup from before it stays, too, like those of survivors with newer data.
  */
 export function expired(
@@ -67,7 +57,6 @@ const counted = (
 /** The backups of the cluster up to `taken`, newest first. A point in time takes no place of one, and stays. */
 const earlier = (backups: readonly KeptBackup[], taken: Taken, nowMs: number): KeptBackup[] =>
   backups
-    .filter(({ manifest }) => manifest.clusterId === taken.manifest.clusterId)
     .filter(({ manifest }) => !isPointInTime(manifest))
     // A cluster that lost its data and began anew may have the same id: then older backups are all that is left.
     .filter(
@@ -93,34 +82,13 @@ export async function rotate(
 ): Promise<string[]> {
   if (retention.withinMs === undefined && retention.last === undefined) return [];
   const remove = async (): Promise<string[]> => {
-    const backups = await plainBackupsIn(folder);
-    const others = backups.filter(
-      (backup) =>
-        existsSync(backup.path) &&
-        backup.path !== taken.path &&
-        backup.manifest.clusterId === taken.manifest.clusterId &&
-        // A file of another size may have been compressed or encrypted.
-        !(backup.isComplete && hasSameOrigin(backup, taken)),
-    );
-    if (others[0])
-      warn(
-        `Warning: kept ${amount(others.length, 'backup')} with this cluster's id but other data or addresses, such as ${others[0].path}. Check whether it is damaged, and give each cluster its own folder. After a restore, first look for writes that it undid: \`drill recover --prefix '' --from FILE\`. If this cluster has lost its data or changed its addresses, remove its old backups by hand.`,
-      );
-    const own = backups.filter((backup) => !others.includes(backup));
+    const own = await ownBackups(folder, taken, retention, nowMs, warn);
     const due = await replaced(own, taken, retention, nowMs, warn);
     const all = earlier(own, taken, nowMs);
     const damaged = due.length === 0 ? [] : await damagedFull(all, taken, warn);
     const isIntact = (backup: KeptBackup): boolean => !damaged.includes(backup);
-    const old = withoutLastFull(due.filter(isIntact), all.filter(isIntact), warn);
-    for (const { path } of old) {
-      const isThere = existsSync(path);
-      await rm(path, { force: true });
-      const isPacked = packedCopyOf(path) !== undefined;
-      // Another backup job may rotate the same folder.
-      if (!isPacked) await rm(manifestPath(path), { force: true });
-      // Somebody may have moved it.
-      if (isThere || !isPacked) removed.push(isThere ? path : manifestPath(path));
-    }
+    for (const backup of withoutLastFull(due.filter(isIntact), all.filter(isIntact), warn))
+      removed.push(await removeBackup(backup));
     return removed;
   };
   return explained(
@@ -128,6 +96,56 @@ export async function rotate(
     (reason) =>
       `The new backup ${taken.path} is complete, but older ones could not be removed: ${reason}. Remove them by hand, and let this user write to ${folder}, or the disk will fill up.`,
   );
+}
+
+/** The backups of the cluster of `taken`, also from before a restore. Its files must show that, not only its id. */
+async function ownBackups(
+  folder: string,
+  taken: Taken,
+  retention: Retention,
+  nowMs: number,
+  warn: (message: string) => void,
+): Promise<KeptBackup[]> {
+  const all = await backupsIn(folder);
+  const lineage = await lineageOf(all, taken.manifest.clusterId);
+  const backups = all.filter(({ manifest }) => lineage.includes(manifest.clusterId));
+  const others: KeptBackup[] = [];
+  const own = (): KeptBackup[] => backups.filter((backup) => !others.includes(backup));
+  const unread = new Set(backups.filter(({ path }) => path !== taken.path && existsSync(path)));
+  // Unpacking all would load the disk, so a packed backup is read only once a removal depends on it.
+  const next = (): KeptBackup | undefined =>
+    [
+      ...backups.filter((backup) => !isPacked(backup)),
+      ...decisive(own(), taken, retention, nowMs),
+    ].find((backup) => unread.has(backup));
+  for (let backup = next(); backup !== undefined; backup = next()) {
+    unread.delete(backup);
+    // A file of another size may have been compressed or encrypted.
+    if (!(backup.isComplete && (await hasSameOrigin(backup, taken)))) others.push(backup);
+  }
+  if (others[0])
+    warn(
+      `Warning: kept ${amount(others.length, 'backup')} with an id of this cluster but other data or addresses, such as ${others[0].path}. Check whether it is damaged, and give each cluster its own folder. After a restore, first look for writes that it undid: \`drill recover --prefix '' --from FILE\`. If this cluster has lost its data or changed its addresses, remove its old backups by hand.`,
+    );
+  return own();
+}
+
+const isPacked = ({ path, manifest }: KeptBackup): boolean => basename(path) !== manifest.file;
+
+/** The expired backups, and the oldest one that is counted in their place. */
+function decisive(...request: Parameters<typeof expired>): KeptBackup[] {
+  const old = expired(...request);
+  return old.length === 0 ? [] : [...old, ...counted(...request).slice(-1)];
+}
+
+/** Returns the path of what was there: somebody may have moved the file, or another job may rotate the same folder. */
+async function removeBackup({ path, manifest }: KeptBackup): Promise<string> {
+  const isThere = existsSync(path);
+  await rm(path, { force: true });
+  // A packed copy beside it keeps the manifest until it expires, too.
+  if (packedCopyOf(join(dirname(path), manifest.file)) === undefined)
+    await rm(manifestPath(path), { force: true });
+  return isThere ? path : manifestPath(path);
 }
 
 /** The expired backups, once the oldest one that is counted in their place is intact. Reading all would load the disk. */
@@ -148,10 +166,11 @@ async function replaced(
 
 async function opens({ path }: KeptBackup, warn: (message: string) => void): Promise<boolean> {
   try {
-    await openSnapshot(path);
+    await using source = await unpack(path);
+    await openSnapshot(source);
     return true;
   } catch (error) {
-    if (!(error instanceof DrillError)) throw error;
+    if (error instanceof NoRoomToUnpack || !(error instanceof DrillError)) throw error;
     warn(`Warning: an older backup does not count as kept. ${error.message}`);
     return false;
   }
@@ -193,50 +212,3 @@ function withoutLastFull(
     return false;
   });
 }
-
-/** A backup that was packed since counts as complete, because only reading all of it would tell. */
-export const backupsIn = async (folder: string): Promise<KeptBackup[]> =>
-  (await plainBackupsIn(folder)).map((backup) => {
-    const path = existsSync(backup.path) ? undefined : packedCopyOf(backup.path);
-    return path === undefined ? backup : { ...backup, path, isComplete: true };
-  });
-
-const packedCopyOf = (path: string): string | undefined =>
-  packers.map(({ suffix }) => `${path}${suffix}`).find((each) => existsSync(each));
-
-async function plainBackupsIn(folder: string): Promise<KeptBackup[]> {
-  const names = await readdir(folder);
-  const manifests = names.filter((name) => /^etcd-\w+-r\d+\.db\.json$/.test(name));
-  const read = manifests.map(async (name): Promise<KeptBackup[]> => {
-    const file = name.replace(/\.json$/, '');
-    const path = join(folder, file);
-    const manifest = await manifestOrNone(path);
-    if (manifest?.file !== file) return [];
-    const size = statSync(path, { throwIfNoEntry: false })?.size;
-    return [{ path, manifest, isComplete: size === manifest.sizeBytes }];
-  });
-  return (await Promise.all(read)).flat();
-}
-
-/** None if there is no such folder. One that cannot be read may have some, so that is an error with this exit code. */
-export const backupsIfAny = (folder: string, code?: ExitCode): Promise<KeptBackup[]> =>
-  backupsIn(folder).catch((error: unknown) => {
-    if (codeOf(error) === 'ENOENT') return [];
-    throw new DrillError(
-      `Cannot read the backups in ${folder}: ${messageOf(error)}. Check the path and its permissions.`,
-      code,
-      error,
-    );
-  });
-
-/** A file that is not a manifest is not drill's, so rotation ignores it. */
-async function manifestOrNone(path: string): Promise<Manifest | undefined> {
-  try {
-    return await readManifest(path);
-  } catch (error) {
-    if (error instanceof DrillError) return undefined;
-    throw error;
-  }
-}
-
-export const takenMs = ({ manifest }: KeptBackup): number => Date.parse(manifest.takenAt);

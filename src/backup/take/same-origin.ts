@@ -1,5 +1,6 @@
 import { DrillError } from '../../lib/errors.ts';
 import { isSameRecord } from '../compare/key-record.ts';
+import { NoRoomToUnpack, unpack } from '../packed/unpack.ts';
 import { readClusterState } from '../snapshot/cluster-state.ts';
 import { fingerprint, FingerprintSet } from '../snapshot/fingerprints.ts';
 import type { StoredKeyValue } from '../../etcd/key-value.ts';
@@ -12,14 +13,18 @@ const comparedWrites = 100;
 
 /**
  * Whether the files show that `older` is an earlier backup of the cluster of `taken`. Their ids do not: clusters that
- * start with the same flags have the same ones.
+ * start with the same flags have the same ones, and a restore changes them.
  */
-export function hasSameOrigin(older: Taken, taken: Taken): boolean {
+export async function hasSameOrigin(older: Taken, taken: Taken): Promise<boolean> {
   try {
-    using before = openSnapshotFile(older.path);
-    using now = openSnapshotFile(taken.path);
-    const areSingle = [older, taken].every(({ manifest }) => manifest.members.length === 1);
-    if (areSingle && nodeIn(before, older.manifest) !== nodeIn(now, taken.manifest)) return false;
+    await using olderSource = await unpack(older.path);
+    await using takenSource = await unpack(taken.path);
+    using before = openSnapshotFile(olderSource);
+    using now = openSnapshotFile(takenSource);
+    const mayBeTwins =
+      older.manifest.clusterId === taken.manifest.clusterId &&
+      [older, taken].every(({ manifest }) => manifest.members.length === 1);
+    if (mayBeTwins && nodeIn(before, older.manifest) !== nodeIn(now, taken.manifest)) return false;
     const { revision } = older.manifest;
     const writes = revisions(now, revision)
       .filter(({ isNewest, isTombstone }) => isNewest && !isTombstone)
@@ -29,8 +34,8 @@ export function hasSameOrigin(older: Taken, taken: Taken): boolean {
       ? writes.every(({ kv }) => hasWrite(before, kv))
       : sharesKeys(before, now, revision);
   } catch (error) {
-    if (error instanceof DrillError) return false; // an unreadable file shows nothing
-    throw error;
+    if (error instanceof NoRoomToUnpack || !(error instanceof DrillError)) throw error;
+    return false; // an unreadable file shows nothing
   }
 }
 

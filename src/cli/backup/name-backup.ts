@@ -7,6 +7,7 @@ import { DrillError, exitCode } from '../../lib/errors.ts';
 import { chooseBackup } from '../../repair/restore/choose-backup.ts';
 import { flag } from '../flag.ts';
 import type { FlagTable, FlagValues } from '../flags.ts';
+import { warnings } from '../screen.ts';
 import { ageText } from './backup-lines.ts';
 
 /** How `rehearse` and `backup verify` are told which backup is meant. */
@@ -28,7 +29,8 @@ export async function namedBackup({ file }: Pick<BackupFlags, 'file'>): Promise<
   const isFolder = statSync(path, { throwIfNoEntry: false })?.isDirectory();
   // Whoever opens a data directory says what to do with it.
   if (!isFolder || existsSync(join(path, 'member/snap/db'))) return path;
-  return (await chooseBackup(path, [])).path;
+  const warn = (message: string): void => void warnings.write(`drill: Warning: ${message}\n`);
+  return (await chooseBackup(path, [], { warn })).path;
 }
 
 /** Reads `--max-age`. The result throws a `DrillError` for a backup that is older, or of unknown age. */

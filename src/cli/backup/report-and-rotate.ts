@@ -1,5 +1,5 @@
+import type { KeptBackup } from '../../backup/take/backup-folder.ts';
 import { lastAhead } from '../../backup/take/newest-backup.ts';
-import type { KeptBackup } from '../../backup/take/rotate.ts';
 import type { Backup } from '../../backup/take/take-backup.ts';
 import { restoreAgain } from '../../etcd/stale-entries.ts';
 import { DrillError, exitCode } from '../../lib/errors.ts';

@@ -1,4 +1,5 @@
 import { resolve } from 'node:path';
+import { backupsIn } from '../../backup/take/backup-folder.ts';
 import {
   isReadable,
   newestBackup,
@@ -6,7 +7,6 @@ import {
   newestIntactOf,
   withSafeTargets,
 } from '../../backup/take/newest-backup.ts';
-import { backupsIn } from '../../backup/take/rotate.ts';
 import type { ReadCluster } from '../../diagnosis/read-cluster.ts';
 import type { Backups } from '../../diagnosis/state.ts';
 

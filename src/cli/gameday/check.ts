@@ -1,5 +1,5 @@
+import { backupsIn } from '../../backup/take/backup-folder.ts';
 import { newestOf, identityOf } from '../../backup/take/newest-backup.ts';
-import { backupsIn } from '../../backup/take/rotate.ts';
 import type { SurveyedMember } from '../../cluster/external/survey.ts';
 import { checkOwnCluster, checkPlan, expiryProblem } from '../../gameday/check-plan.ts';
 import { backupNeededAtMs, durationOf } from '../../gameday/estimates.ts';

@@ -1,6 +1,6 @@
 import type { Change } from '../../backup/recover/change-log.ts';
 import type { Changes } from '../../backup/recover/read-changes.ts';
-import type { KeptBackup } from '../../backup/take/rotate.ts';
+import type { KeptBackup } from '../../backup/take/backup-folder.ts';
 import { amount, visible } from '../../lib/format.ts';
 
 /** Lists the newest deletions and overwrites. `commandAt`: shows what can be written back from a revision. */

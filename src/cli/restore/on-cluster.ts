@@ -1,8 +1,8 @@
 import { statSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { backupPath } from '../../backup/packed/snapshot-source.ts';
+import { backupsIfAny } from '../../backup/take/backup-folder.ts';
 import { openBackup } from '../../backup/take/open-backup.ts';
-import { backupsIfAny } from '../../backup/take/rotate.ts';
 import { type VerifiedBackup, verifyBackup } from '../../backup/take/verify-backup.ts';
 import { formatDuration } from '../../lib/duration.ts';
 import { DrillError } from '../../lib/errors.ts';

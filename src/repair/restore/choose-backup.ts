@@ -1,15 +1,12 @@
 import { basename } from 'node:path';
-import { isPointInTime, isWhole } from '../../backup/take/manifest.ts';
-import { lastAhead, newerWithoutManifest, newestBackup } from '../../backup/take/newest-backup.ts';
+import { backupsIfAny, type KeptBackup } from '../../backup/take/backup-folder.ts';
+import { type BackupDoubt, chooseNewest } from '../../backup/take/choose-newest.ts';
+import { newerWithoutManifest } from '../../backup/take/newest-backup.ts';
 import { openBackup } from '../../backup/take/open-backup.ts';
-import { backupsIfAny, type KeptBackup, takenMs } from '../../backup/take/rotate.ts';
 import { type VerifiedBackup, verifyBackup } from '../../backup/take/verify-backup.ts';
 import { advice } from '../../lib/advice.ts';
 import { DrillError } from '../../lib/errors.ts';
 import { amount } from '../../lib/format.ts';
-
-/** With fewer keys than this share of the backup before, somebody may have deleted them by mistake. */
-const leastShare = 0.5;
 
 export interface Choice {
   readonly path: string;
@@ -17,90 +14,76 @@ export interface Choice {
   verify(opened: AsyncDisposableStack): Promise<VerifiedBackup>;
 }
 
+interface ChoiceOptions {
+  readonly nowMs?: number;
+  /** For a command that changes nothing: it takes a backup with far fewer keys than before, and warns. */
+  readonly warn?: (message: string) => void;
+}
+
 /**
- * The newest backup of a folder. drill never takes an older one by itself: in doubt, it throws a `DrillError` that names
- * both. `clusterIds` are those that the cluster is known to have had.
+ * The newest backup of a folder. In doubt, it throws a `DrillError` that also names an earlier one. `clusterIds` are those
+ * that the cluster is known to have had.
  */
 export async function chooseBackup(
   folder: string,
   clusterIds: readonly string[],
-  nowMs = Date.now(),
+  { nowMs = Date.now(), warn }: ChoiceOptions = {},
 ): Promise<Choice> {
   const backups = await backupsIfAny(folder);
-  const newest = newestBackup(backups, nowMs);
-  const doubt = await newerInDoubt(folder, backups, newest, nowMs);
-  if (doubt) throw inDoubt(folder, doubt, newest);
+  const findUnknown = (good?: KeptBackup) => newerWithoutManifest([folder], backups, good);
+  const { newest, before, doubts } = await chooseNewest(
+    { backups, clusterIds, findUnknown },
+    nowMs,
+  );
+  for (const doubt of doubts) {
+    const text = describe(folder, whyInDoubt(doubt), 'earlier' in doubt ? doubt.earlier : newest);
+    if (warn && doubt.code === 'fewer-keys') warn(text);
+    else throw new DrillError(`${text} ${nameFile}`);
+  }
   if (newest === undefined)
     throw new DrillError(
       `${folder} has no backup of \`drill backup\`; subfolders are not searched. Name another folder, or a file.`,
     );
-  const older = backups.filter((each) => each !== newest);
-  const before = newestBackup(older, nowMs);
-  const { clusterId, keys, revision } = newest.manifest;
-  const name = basename(newest.path);
-  const expected = clusterIds[0] ?? before?.manifest.clusterId ?? clusterId;
-  if (![expected, ...clusterIds].includes(clusterId))
-    throw inDoubt(
-      folder,
-      `${name}, is of the cluster ${clusterId}, not of ${expected}.`,
-      newestBackup(older, nowMs, expected) ?? before,
-    );
-  if (before && keys < leastShare * before.manifest.keys)
-    throw inDoubt(folder, `${name}, has only ${amount(keys, 'key')}.`, before);
-  const ahead = lastAhead(older, newest.manifest, nowMs);
-  if (ahead)
-    throw inDoubt(
-      folder,
-      `${name}, is at revision ${revision}, but the cluster had reached ${ahead.manifest.revision} before, so it has lost data.`,
-      ahead,
-    );
+  const { path } = newest;
   return {
-    path: newest.path,
+    path,
     async verify(opened) {
       try {
-        return await verifyBackup(opened.use(await openBackup(newest.path)));
+        return await verifyBackup(opened.use(await openBackup(path)));
       } catch (error) {
         if (!(error instanceof DrillError)) throw error;
-        throw inDoubt(folder, `${name}, cannot be restored. ${error.message}`, before);
+        const why = `${basename(path)}, cannot be restored. ${error.message}`;
+        throw new DrillError(`${describe(folder, why, before)} ${nameFile}`);
       }
     },
   };
 }
 
-/** What speaks against a file that is newer than the newest good backup. */
-async function newerInDoubt(
-  folder: string,
-  backups: readonly KeptBackup[],
-  good: KeptBackup | undefined,
-  nowMs: number,
-): Promise<string | undefined> {
-  const newer = backups
-    .filter(({ manifest }) => !isPointInTime(manifest))
-    .filter((each) => good === undefined || takenMs(each) > takenMs(good))
-    .toSorted((a, b) => takenMs(b) - takenMs(a));
-  for (const backup of newer) {
-    const name = basename(backup.path);
-    if (!backup.isComplete)
-      return `${name}, is missing or has another size than its manifest says.`;
-    if (takenMs(backup) > nowMs)
-      return `${name}, was taken in the future, according to this clock.`;
-    if (!isWhole(backup.manifest))
-      return `${name}, may lack data: ${advice`backup verify ${backup.path}`} says why.`;
-  }
-  const unknown = await newerWithoutManifest([folder], backups, good);
-  return (
-    unknown &&
-    `${basename(unknown)}, has no valid manifest, so its age and its cluster are unknown.`
-  );
-}
+const nameFile = 'Name the file that you want instead of the folder.';
 
-const inDoubt = (folder: string, doubt: string, other: KeptBackup | undefined): DrillError =>
-  new DrillError(
-    [
-      `The newest backup in ${folder}, ${doubt}`,
-      ...(other
-        ? [`An earlier one is ${basename(other.path)}, with ${amount(other.manifest.keys, 'key')}.`]
-        : []),
-      'Name the file that you want instead of the folder.',
-    ].join(' '),
-  );
+const describe = (folder: string, why: string, earlier: KeptBackup | undefined): string =>
+  earlier === undefined
+    ? `The newest backup in ${folder}, ${why}`
+    : `The newest backup in ${folder}, ${why} An earlier one is ${basename(earlier.path)}, with ${amount(earlier.manifest.keys, 'key')}.`;
+
+/** Begins with the name of the file that is in doubt. */
+function whyInDoubt(doubt: BackupDoubt): string {
+  if (doubt.code === 'no-manifest')
+    return `${basename(doubt.path)}, has no valid manifest, so its age and its cluster are unknown.`;
+  const { path, manifest } = doubt.backup;
+  const name = basename(path);
+  switch (doubt.code) {
+    case 'incomplete':
+      return `${name}, is missing or has another size than its manifest says.`;
+    case 'future':
+      return `${name}, was taken in the future, according to this clock.`;
+    case 'not-whole':
+      return `${name}, may lack data: ${advice`backup verify ${path}`} says why.`;
+    case 'other-cluster':
+      return `${name}, is of the cluster ${manifest.clusterId}, not of ${doubt.expected}.`;
+    case 'fewer-keys':
+      return `${name}, has only ${amount(manifest.keys, 'key')}.`;
+    case 'went-back':
+      return `${name}, is at revision ${manifest.revision}, but the cluster had reached ${doubt.earlier.manifest.revision} before, so it has lost data.`;
+  }
+}

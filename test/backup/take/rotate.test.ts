@@ -2,10 +2,11 @@ import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
+import type { KeptBackup } from '../../../src/backup/take/backup-folder.ts';
 import type { Manifest } from '../../../src/backup/take/manifest.ts';
 import { readRetention } from '../../../src/backup/take/read-retention.ts';
 import { exitCode } from '../../../src/lib/errors.ts';
-import { expired, type KeptBackup, rotate } from '../../../src/backup/take/rotate.ts';
+import { expired, rotate } from '../../../src/backup/take/rotate.ts';
 import {
   isOfAnother,
   newestBackup,
@@ -110,11 +111,6 @@ describe('expired backups', () => {
     const anew = kept(0, { manifest: manifest(0, { revision: 2 }) });
     expect(names([anew, kept(3), kept(90)], '1h', undefined)).toEqual([]);
   });
-
-  test('never include backups of another cluster', () => {
-    const other = kept(90, { manifest: manifest(90, { clusterId: 'c2' }) });
-    expect(names([kept(1), other], '1h', undefined)).toEqual([]);
-  });
 });
 
 test('a backup with later revisions is from before the cluster began anew', () => {
@@ -209,19 +205,34 @@ test('keeps a backup that was compressed under its name', async () => {
   expect(warnings).toEqual([expect.stringContaining(`${packed?.path}`)]);
 });
 
-test('keeps the manifest of a packed backup, but not that of one that is gone', async () => {
+test('packed backups rotate with their manifests, unless they are of another node', async () => {
   using folder = temporaryFolder();
-  const bytes = goldenSnapshot();
-  const save = (days: number, suffix: string) => {
+  const save = (days: number, suffixes: string[], bytes = goldenSnapshot()) => {
     const about = manifest(days, { sizeBytes: bytes.length });
     written(folder.path, JSON.stringify(about), `${about.file}.json`);
-    written(folder.path, suffix ? gzipSync(bytes) : bytes, about.file + suffix);
+    for (const suffix of suffixes)
+      written(folder.path, suffix ? gzipSync(bytes) : bytes, about.file + suffix);
     return { path: join(folder.path, about.file), manifest: about };
   };
-  const [taken, packed, moved] = [save(0, ''), save(1, '.gz'), save(2, '.moved')];
-  const removed = await rotate(folder.path, taken, { last: 1 }, nowMs, expect.fail);
-  expect(removed).toEqual([`${moved.path}.json`]);
-  expect(readdirSync(folder.path)).toContain(`${packed.manifest.file}.json`);
+  const taken = save(0, ['']);
+  const other = save(1, ['.gz'], goldenSnapshot('3.5.35'));
+  save(2, ['.gz']);
+  const [packed, both, moved] = [save(3, ['.gz']), save(4, ['', '.gz']), save(5, ['.moved'])];
+  const warnings: string[] = [];
+  const rotated = () =>
+    rotate(folder.path, taken, { last: 2 }, nowMs, (text) => warnings.push(text));
+  expect(await rotated()).toEqual([`${packed.path}.gz`, both.path, `${moved.path}.json`]);
+  expect(warnings).toEqual([expect.stringContaining(`${other.path}.gz`)]);
+  expect(await rotated()).toEqual([`${both.path}.gz`]);
+  expect(readdirSync(folder.path).toSorted()).toEqual([
+    'etcd-0-r9.db',
+    'etcd-0-r9.db.json',
+    'etcd-1-r9.db.gz',
+    'etcd-1-r9.db.json',
+    'etcd-2-r9.db.gz',
+    'etcd-2-r9.db.json',
+    'etcd-5-r9.db.moved',
+  ]);
 });
 
 test('a damaged backup does not take the place of the last good one', async () => {

@@ -29,13 +29,13 @@ test.each([
 ])('%s is an earlier backup of the cluster of %s: %s', async (older, taken, isSame) => {
   using folder = temporaryFolder();
   const [before, now] = [await backup(folder.path, older), await backup(folder.path, taken)];
-  expect(hasSameOrigin(before, now)).toBe(isSame);
+  expect(await hasSameOrigin(before, now)).toBe(isSame);
 });
 
 test('an unreadable file is of no known cluster', async () => {
   using folder = temporaryFolder();
   const taken = await backup(folder.path, 'first');
-  expect(hasSameOrigin({ ...taken, path: written(folder.path, 'text') }, taken)).toBe(false);
+  expect(await hasSameOrigin({ ...taken, path: written(folder.path, 'text') }, taken)).toBe(false);
 });
 
 test('revisions can be read from any one on', () => {

@@ -1,5 +1,5 @@
 import { renameSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
 import { drillHere } from '../../fixtures/drill.ts';
@@ -40,6 +40,18 @@ test.for(['', '.gz'])('a folder means its newest backup, named .db%s', async (su
   expect(await drillHere(['backup', 'verify', folder.path, '--max-age', '26h'])).toMatchObject({
     exitCode: 0,
     stdout: expect.stringContaining(`${newest} is intact`),
+  });
+});
+
+test('`backup verify` takes a newest backup that has lost most keys, and says so', async () => {
+  using folder = temporaryFolder();
+  const full = await backup(folder.path, 3, '', { keys: 5000 });
+  await backup(folder.path, 2);
+  const newest = await backup(folder.path, 1);
+  expect(await drillHere(['backup', 'verify', folder.path])).toMatchObject({
+    exitCode: 0,
+    stdout: expect.stringContaining(`${newest} is intact`),
+    stderr: expect.stringContaining(`has only 191 keys. An earlier one is ${basename(full)}`),
   });
 });
 

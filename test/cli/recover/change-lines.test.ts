@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import type { KeptBackup } from '../../../src/backup/take/backup-folder.ts';
 import { textChangeLog } from '../../fixtures/text-change-log.ts';
-import type { KeptBackup } from '../../../src/backup/take/rotate.ts';
 import { noLosses } from '../../../src/backup/recover/lost-keys.ts';
 import { changeLines, datingBackups } from '../../../src/cli/recover/change-lines.ts';
 import { lossLines, writtenLines } from '../../../src/cli/recover/loss-lines.ts';
