@@ -3,6 +3,8 @@ import { tmpdir } from 'node:os';
 import { DrillError, explained, messageOf } from '../../lib/errors.ts';
 import { bytes } from '../../lib/format.ts';
 import { unnamedFile } from '../../lib/unnamed-file.ts';
+import { beginsLikeMeta } from '../snapshot/bolt/meta.ts';
+import { headBytes, notSnapshot } from '../snapshot/not-snapshot.ts';
 import { packerOf } from './packers.ts';
 import { type SnapshotSource, standardInput, type UnpackedCopy } from './snapshot-source.ts';
 
@@ -45,7 +47,7 @@ async function makeCopy(
   const whole = isPiped ? await save(process.stdin) : backup;
   const packer = await packerOf(whole);
   if (packer === undefined) return isPiped ? { path: whole } : undefined;
-  const path = await save(packer.unpack(whole));
+  const path = await save(onlySnapshot(backup, packer.unpack(whole)));
   return isPiped ? { path } : { path, command: [...packer.command, backup] };
 }
 
@@ -54,6 +56,19 @@ async function isReadableFile(path: string): Promise<boolean> {
   if (!(await stat(path).catch(() => undefined))?.isFile()) return false;
   await using file = await open(path).catch(() => undefined);
   return file !== undefined;
+}
+
+/** Refuses other content at its first page, before it fills the disk. */
+async function* onlySnapshot(
+  backup: string,
+  chunks: AsyncIterable<Buffer>,
+): AsyncGenerator<Buffer, void> {
+  let head = Buffer.alloc(0);
+  for await (const chunk of chunks) {
+    if (head.length < headBytes) head = Buffer.concat([head, chunk.subarray(0, headBytes)]);
+    if (head.length >= headBytes && !beginsLikeMeta(head)) throw notSnapshot(backup, head);
+    yield chunk;
+  }
 }
 
 /** Returns a path of the file, which has no name in any folder. */

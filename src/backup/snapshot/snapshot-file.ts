@@ -13,6 +13,7 @@ import { contentPath, type SnapshotSource, sourceOf } from '../packed/snapshot-s
 import { openDatabase, type Database } from './bolt/database.ts';
 import { beginsLikeMeta, metaBytes, pageSizes, parseMeta, type Meta } from './bolt/meta.ts';
 import { damaged } from './damaged.ts';
+import { headBytes, notSnapshot } from './not-snapshot.ts';
 
 /** An open snapshot, not verified yet. */
 export interface SnapshotFile extends Disposable {
@@ -71,9 +72,9 @@ function kindOf(stats: Stats): string {
 /** Chooses the newest intact meta page, like bbolt. */
 function readMeta(path: string, handle: number, sizeBytes: number): Meta {
   if (sizeBytes === 0) throw new DrillError(`The snapshot ${path} is empty. ${copyAgain}`);
-  const at = (position: number): Buffer => {
-    const bytes = Buffer.alloc(metaBytes);
-    return bytes.subarray(0, readSync(handle, bytes, 0, metaBytes, position));
+  const at = (position: number, length = metaBytes): Buffer => {
+    const bytes = Buffer.alloc(length);
+    return bytes.subarray(0, readSync(handle, bytes, 0, length, position));
   };
   const begin = at(0);
   if (beginsLikeMeta(begin) && begin.length < metaBytes)
@@ -87,24 +88,8 @@ function readMeta(path: string, handle: number, sizeBytes: number): Meta {
   const newest = found.toSorted((a, b) => Number(b.transaction - a.transaction))[0];
   if (newest !== undefined) return newest;
   if (beginsLikeMeta(begin)) throw damaged(path, 'neither of its two meta pages is intact');
-  const isTar = at(257).toString('latin1').startsWith('ustar');
-  const packed = isTar ? 'tar' : packers[begin.subarray(0, 2).toString('hex')];
-  if (packed !== undefined)
-    throw new DrillError(`${path} is packed with ${packed}. Unpack it, and name the file inside.`);
-  throw new DrillError(
-    `${path} is not an etcd snapshot: no bbolt database begins in its ${sizeBytes} bytes. Name the file that \`etcdctl snapshot save\` or \`drill backup\` wrote.`,
-  );
+  throw notSnapshot(path, at(0, headBytes));
 }
-
-/** By their first two bytes. */
-const packers: Readonly<Record<string, string>> = {
-  '1f8b': 'gzip',
-  '504b': 'zip',
-  '28b5': 'zstd',
-  '502a': 'pzstd',
-  fd37: 'xz',
-  '425a': 'bzip2',
-};
 
 /** etcd enlarges its database ahead, and a snapshot ends with a checksum. */
 const isRawSize = (sizeBytes: number, databaseBytes: number): boolean =>

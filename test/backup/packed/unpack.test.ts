@@ -41,10 +41,30 @@ test.for(Object.entries({ gzip: gzipSync, zstd: zstdCompressSync }))(
   'names a large file of %s that lacks its end',
   async ([, pack]) => {
     using folder = temporaryFolder();
-    const path = written(folder.path, pack(randomBytes(2e6).toString('hex')).subarray(0, -1000));
+    const path = written(
+      folder.path,
+      pack(Buffer.concat([whole, randomBytes(1e6)])).subarray(0, -1000),
+    );
     await expect(unpack(path)).rejects.toThrow(`Could not unpack ${path}`);
   },
 );
+
+/** `pzstd` puts such a frame before each of its parts. */
+const skippable = Buffer.from('502a4d180400000000000000', 'hex');
+
+test.for([[], [skippable]])('reads every frame of zstd (%#)', async (before) => {
+  using folder = temporaryFolder();
+  const parts = [whole.subarray(0, 100), whole.subarray(100, 9000), whole.subarray(9000)];
+  const frames = parts.flatMap((part) => [...before, zstdCompressSync(part)]);
+  const { summary } = await verifiedAt(written(folder.path, Buffer.concat(frames)));
+  expect(summary).toMatchObject({ sha256, sizeBytes: whole.length });
+});
+
+test('refuses packed zeros at their first page', async () => {
+  using folder = temporaryFolder();
+  const path = written(folder.path, gzipSync(Buffer.alloc(2 ** 23)));
+  await expect(unpack(path, 2 ** 22)).rejects.toThrow(`${path} is not an etcd snapshot`);
+});
 
 test('refuses a backup that unpacks to more than the limit', async () => {
   using folder = temporaryFolder();

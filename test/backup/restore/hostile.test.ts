@@ -166,7 +166,7 @@ describe('rejects', () => {
     [
       'another file',
       Buffer.from('hello\n'),
-      `/backup.db is not an etcd snapshot: no bbolt database begins in its 6 bytes. ${names}`,
+      `/backup.db is not an etcd snapshot: it does not begin with a bbolt database. ${names}`,
     ],
   ])('%s', async (_what, bytes, message) => {
     // oxfmt-ignore

@@ -61,7 +61,7 @@ describe('rejects what is not a snapshot', () => {
 
   test('another file', async () => {
     expect(await refusalOf('{"hello": "world"}'.repeat(100))).toBe(
-      `FILE is not an etcd snapshot: no bbolt database begins in its 1800 bytes. N${writers.slice(1)}`,
+      `FILE is not an etcd snapshot: it does not begin with a bbolt database. N${writers.slice(1)}`,
     );
   });
 
