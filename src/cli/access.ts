@@ -1,5 +1,6 @@
 import { resolveSrv } from 'node:dns/promises';
-import { readClusterFile } from '../cluster/external/cluster-file.ts';
+import { parseClusterFile, readClusterFile } from '../cluster/external/cluster-file.ts';
+import type { Place } from '../cluster/external/identify-members.ts';
 import type { EtcdTarget } from '../etcd/client.ts';
 import { unixPrefix } from '../etcd/connection.ts';
 import { endpointOf, endpointPattern } from '../etcd/endpoint.ts';
@@ -44,7 +45,7 @@ async function targetsIn(given: Named, env: NodeJS.ProcessEnv): Promise<EtcdTarg
   const { on: file, 'discovery-srv': domain = env['ETCDCTL_DISCOVERY_SRV'] } = given;
   if (given.endpoints !== undefined && file !== undefined)
     throw new DrillError('`--endpoints` and `--on` both name a cluster. Remove one.');
-  if (file !== undefined) return (await readClusterFile(file, env)).map(({ target }) => target);
+  if (file !== undefined) return (await readPlaces(given, env)).map(({ target }) => target);
   const endpoints =
     given.endpoints ?? (domain === undefined ? env['ETCDCTL_ENDPOINTS'] : await discovered(domain));
   if (endpoints === undefined)
@@ -54,6 +55,28 @@ async function targetsIn(given: Named, env: NodeJS.ProcessEnv): Promise<EtcdTarg
   const isVariable = given.endpoints === undefined && domain === undefined;
   return readEndpoints(endpoints, given, env, isVariable ? 'ETCDCTL_ENDPOINTS=' : undefined);
 }
+
+/** The members in the file of `--on`; none without it. Flags override the file, but the variables of `etcdctl` do not. */
+export async function readPlaces(given: Named, env: NodeJS.ProcessEnv): Promise<Place[]> {
+  const { on: file } = given;
+  if (file === undefined) return [];
+  const tls = readTls(given, {});
+  const hasLogin = given.user !== undefined || given['password-file'] !== undefined;
+  const user = given.user ?? parseClusterFile(file).user;
+  const credentials = hasLogin && readCredentials({ ...given, ...(user && { user }) }, env);
+  const places = await readClusterFile(file, env, {
+    ...(tls && { tls }),
+    ...(credentials && { credentials }),
+  });
+  if (hasCertificates(given) && places.every(({ target }) => target.tls === undefined))
+    throw new DrillError(
+      `The cluster in ${file} has no TLS, but certificates are given. Write https:// in its endpoints, or remove \`--cacert\`, \`--cert\` and \`--key\`.`,
+    );
+  return places;
+}
+
+const hasCertificates = ({ cacert, cert, key }: AccessFlags): boolean =>
+  [cacert, cert, key].some((file) => file !== undefined);
 
 /** The client URLs of a cluster, from DNS. */
 async function discovered(domain: string): Promise<string | undefined> {
@@ -92,8 +115,7 @@ export function readEndpoints(
         `\`${named}${endpoint}\`: expected host:port, http://host:port, https://host:port or unix:///path, separated by commas, and IPv6 addresses in brackets ([::1]:2379).`,
       );
     const { scheme, address } = endpointOf(endpoint.trim(), tls === undefined ? 'http' : 'https');
-    const isGiven = [flags.cacert, flags.cert, flags.key].some((file) => file !== undefined);
-    if (scheme === 'http' && isGiven && !address.startsWith(unixPrefix))
+    if (scheme === 'http' && hasCertificates(flags) && !address.startsWith(unixPrefix))
       throw new DrillError(
         `\`${named}${endpoint}\` has no TLS, but certificates are given. Write https://, or remove \`--cacert\`, \`--cert\` and \`--key\`.`,
       );

@@ -1,4 +1,3 @@
-import { readClusterFile } from '../cluster/external/cluster-file.ts';
 import { machinesIn } from '../cluster/external/machines.ts';
 import { outageOf, readAttendance, showsOutage } from '../cluster/external/read-attendance.ts';
 import { ifBroken } from '../etcd/broken-cluster.ts';
@@ -13,7 +12,7 @@ import { readV2Keys } from '../diagnosis/upgrade/read-v2-keys.ts';
 import { DrillError, type ExitCode, exitCode, ifForUser } from '../lib/errors.ts';
 import { nameList } from '../lib/listed.ts';
 import { visible } from '../lib/format.ts';
-import { accessFlags, on, readTargets } from './access.ts';
+import { accessFlags, on, readPlaces, readTargets } from './access.ts';
 import { command, json } from './command.ts';
 import { brokenText, diagnosisText } from './diagnose/diagnosis-text.ts';
 import { loginOf } from './diagnose/login.ts';
@@ -95,7 +94,7 @@ async function examine(given: Flags): Promise<ClusterState | Diagnosis> {
   const { on: clusterFile } = given;
   if (clusterFile === undefined)
     return read(named, given).catch((error: unknown) => diagnoseBroken(ifBroken(error)));
-  const places = await readClusterFile(clusterFile, process.env);
+  const places = await readPlaces(given, process.env);
   const [state, attendance] = await Promise.all([
     read(named, given).catch(ifForUser),
     readAttendance(places),
@@ -118,7 +117,7 @@ async function read(named: readonly EtcdTarget[], given: Flags): Promise<Cluster
   const cluster = await readCluster(named, {
     watchMs: given.quick ? 0 : watchMs,
     comparesValues: true,
-    machineOf: await machinesIn(given.on, process.env),
+    machineOf: machinesIn(await readPlaces(given, process.env)),
   });
   const { state, voter, answering } = cluster;
   const backups = await readBackups(cluster, given.backup, beganMs);

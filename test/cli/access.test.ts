@@ -143,3 +143,28 @@ test('reads a password that Notepad saved', () => {
   const file = written(saved.path, Buffer.from('\uFEFFsecret\r\n'));
   expect(readCredentials({ user: 'root', 'password-file': file }, {})?.password()).toBe('secret');
 });
+
+test('flags override the cluster file, whose own files and password are then not needed', async () => {
+  using folder = temporaryFolder();
+  const file = { members: [{ endpoint: 'a:2379' }], tls: { ca: 'gone.pem' }, user: 'app' };
+  const on = written(folder.path, JSON.stringify(file), 'cluster.yaml');
+  const cacert = written(folder.path, authority, 'ca.pem');
+  const flags = { on, cacert, 'password-file': written(folder.path, 'secret\n', 'password') };
+  const [target] = await readTargets(flags, { ETCDCTL_CERT: 'of-another-cluster.pem' });
+  expect(target?.tls).toEqual({ ca: Buffer.from(authority) });
+  expect([target?.credentials?.user, target?.credentials?.password()]).toEqual(['app', 'secret']);
+  const [asRoot] = await readTargets({ on, cacert, user: 'root' }, { ETCDCTL_PASSWORD: 'other' });
+  expect([asRoot?.credentials?.user, asRoot?.credentials?.password()]).toEqual(['root', 'other']);
+});
+
+test('certificates need TLS also with a cluster file', async () => {
+  using folder = temporaryFolder();
+  const cacert = written(folder.path, authority, 'ca.pem');
+  const at = (endpoint: string) =>
+    readTargets(
+      { on: written(folder.path, JSON.stringify({ members: [{ endpoint }] })), cacert },
+      {},
+    );
+  expect(await at('a:2379')).toMatchObject([{ tls: { ca: Buffer.from(authority) } }]);
+  await expect(at('http://a:2379')).rejects.toThrow('has no TLS, but certificates are given');
+});

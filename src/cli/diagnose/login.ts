@@ -12,7 +12,7 @@ export function loginOf(
   env: NodeJS.ProcessEnv,
 ): Login {
   const { on } = given;
-  const access = on === undefined ? given : accessIn(on);
+  const access = on === undefined ? given : { ...accessIn(on), ...given };
   const login = [
     ...names.flatMap((name) => (access[name] === undefined ? [] : [`--${name}`, access[name]])),
     ...(given['insecure-skip-tls-verify'] ? ['--insecure-skip-tls-verify'] : []),

@@ -14,7 +14,7 @@ import { confirmedV2Keys } from '../../diagnosis/upgrade/rules/v2-data.ts';
 import { exitCode } from '../../lib/errors.ts';
 import { readValue } from '../../lib/parameters.ts';
 import { visible } from '../../lib/format.ts';
-import { accessFlags, on, readTargets } from '../access.ts';
+import { accessFlags, on, readPlaces, readTargets } from '../access.ts';
 import { command } from '../command.ts';
 import { loginOf } from '../diagnose/login.ts';
 import { flag } from '../flag.ts';
@@ -92,7 +92,9 @@ async function stateOf(given: FlagValues<typeof flags>): Promise<TriedState> {
   const { state, voter, answering } = await readCluster(await readTargets(given, process.env), {
     listens: true,
     comparesValues: true,
-    machineOf: await machinesIn(given.on, process.env, (id, each) => settings.set(id, each)),
+    machineOf: machinesIn(await readPlaces(given, process.env), (id, each) =>
+      settings.set(id, each),
+    ),
   });
   const v2Keys = await readV2Keys(answering);
   return {

@@ -71,14 +71,19 @@ export const clusterFile = z.strictObject({
 });
 export type ClusterFile = z.infer<typeof clusterFile>;
 
-/** Reads a cluster file: where the members are, and how to log in. */
-export async function readClusterFile(path: string, env: NodeJS.ProcessEnv): Promise<Place[]> {
+/** Reads a cluster file: where the members are, and how to log in. What is `given` overrides the file. */
+export async function readClusterFile(
+  path: string,
+  env: NodeJS.ProcessEnv,
+  given: Access = {},
+): Promise<Place[]> {
   const { members, tls, user, kubernetes: namespace } = parseClusterFile(path);
-  const access = tls && (await readTlsOfAny(tls, members, path));
-  const password = env['DRILL_PASSWORD'];
-  if (user !== undefined && !password)
-    throw new DrillError(`${path} names the user ${user}: set DRILL_PASSWORD to the password.`);
-  const credentials = user !== undefined && { user, password: () => password ?? '' };
+  const needed = tls && withoutGiven(tls, given.tls);
+  const access = (tls ?? given.tls) && {
+    ...(needed && (await readTlsOfAny(needed, members, path))),
+    ...given.tls,
+  };
+  const credentials = given.credentials ?? credentialsOf(user, path, env);
   const pods = members.flatMap(({ pod }) => pod ?? []);
   if (namespace)
     return placesOfPods(namespace, pods, {
@@ -90,7 +95,7 @@ export async function readClusterFile(path: string, env: NodeJS.ProcessEnv): Pro
     const { scheme, address } =
       endpoint === undefined
         ? await locateContainer(where.container ?? '')
-        : endpointOf(endpoint, tls === undefined ? 'http' : 'https');
+        : endpointOf(endpoint, access === undefined ? 'http' : 'https');
     const target: EtcdTarget = {
       member: address,
       address,
@@ -100,6 +105,19 @@ export async function readClusterFile(path: string, env: NodeJS.ProcessEnv): Pro
     return { target, ...where, ...(endpoint === undefined && { isMoving: true }) };
   });
   return Promise.all(places);
+}
+
+/** The files that are still needed, if any. */
+function withoutGiven({ host: holder, ...files }: Files, given: Tls = {}): Files | undefined {
+  const needed = Object.entries(files).filter(([part]) => !(part in given));
+  return needed.length > 0 ? { host: holder, ...Object.fromEntries(needed) } : undefined;
+}
+
+function credentialsOf(user: string | undefined, path: string, env: NodeJS.ProcessEnv) {
+  if (user === undefined) return undefined;
+  const password = env['DRILL_PASSWORD'];
+  if (password) return { user, password: () => password };
+  throw new DrillError(`${path} names the user ${user}: set DRILL_PASSWORD to the password.`);
 }
 
 export async function placesOfPods(

@@ -4,7 +4,6 @@ import type { CpuPeriods, FindMachine, Machine } from '../../diagnosis/machine.t
 import type { MemberInfo } from '../../etcd/admin-answers.ts';
 import { DrillError } from '../../lib/errors.ts';
 import { listed } from '../../lib/listed.ts';
-import { readClusterFile } from './cluster-file.ts';
 import { findData } from './container-data.ts';
 import { type EtcdInvocation, namesIn, settingOf } from '../../etcd/settings.ts';
 import { remarksOn } from './data-files.ts';
@@ -80,13 +79,11 @@ export interface OpenMachine extends Machine {
   readonly invocation: EtcdInvocation;
 }
 
-/** Finds the machines of the members in a cluster file by their addresses. Without a file, none is known. */
-export async function machinesIn(
-  file: string | undefined,
-  env: NodeJS.ProcessEnv,
+/** Finds the machines of the members of a cluster file by their addresses. */
+export function machinesIn(
+  places: readonly Place[],
   onSettings?: (memberId: string, invocation: EtcdInvocation) => void,
-): Promise<FindMachine> {
-  const places = file === undefined ? [] : await readClusterFile(file, env);
+): FindMachine {
   return async (address, info) => {
     const place = places.find(({ target }) => target.address === address);
     const isNamed = places.some(machineName);

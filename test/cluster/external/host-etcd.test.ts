@@ -2,6 +2,7 @@ import { type ChildProcessWithoutNullStreams, spawn, spawnSync } from 'node:chil
 import { once } from 'node:events';
 import { realpathSync, writeFileSync } from 'node:fs';
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { readClusterFile } from '../../../src/cluster/external/cluster-file.ts';
 import { describeHost, controls, pidOf } from '../../../src/cluster/external/describe-host.ts';
 import { printFile } from '../../../src/cluster/external/etcd-settings.ts';
 import {
@@ -698,7 +699,7 @@ test.for([
     const file = `${folder.path}/cluster.yaml`;
     writeFileSync(file, `members: [{ endpoint: 'http://127.0.0.1:1', ${place} }]`);
     const info = { id: '1', name: 'm1', peerUrls: [], clientUrls: [], isLearner: false };
-    expect(await (await machinesIn(file, {}))('127.0.0.1:2', info)).toBe(found);
+    expect(await machinesIn(await readClusterFile(file, {}))('127.0.0.1:2', info)).toBe(found);
   },
 );
 
