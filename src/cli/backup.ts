@@ -4,11 +4,16 @@ import { removeLeftovers } from '../backup/take/part-files.ts';
 import { readRetention } from '../backup/take/read-retention.ts';
 import { rotate } from '../backup/take/rotate.ts';
 import { takeFromAny } from '../backup/take/take-from-any.ts';
-import { openClient } from '../etcd/client.ts';
+import { type EtcdTarget, openClient } from '../etcd/client.ts';
 import { exitCode } from '../lib/errors.ts';
 import { accessFlags, on, readTargets } from './access.ts';
 import { reportAndRotate } from './backup/report-and-rotate.ts';
-import { type JobResult, unattended, unattendedFlags } from './backup/unattended.ts';
+import {
+  type JobResult,
+  reportBadFlags,
+  unattended,
+  unattendedFlags,
+} from './backup/unattended.ts';
 import { missingV2Keys } from './backup/v2-keys.ts';
 import { command, json } from './command.ts';
 import { interruptSignal } from './interrupt.ts';
@@ -50,12 +55,13 @@ export default command({
     2: 'A survivor was backed up, but members that did not answer may have newer data; or the cluster has data of the v2 API',
     3: 'The backup could not be taken, old ones could not be removed, or the metrics file or the webhook is unusable',
   },
+  onBadFlags: (words, error) => reportBadFlags('backup', words, error),
   run: (flags) => unattended('backup', flags, () => backUp(flags)),
 });
 
 async function backUp(flags: FlagValues<typeof backupFlags>): Promise<JobResult> {
   const retention = readRetention(flags.keep, flags['keep-last']);
-  const targets = await readTargets(flags, process.env);
+  const targets = (await readTargets(flags, process.env)).map(withPatientLogin);
   const folder = writableFolder(resolve(flags.to), '--to', privateFolder);
   const signal = interruptSignal({
     doing: 'removing the incomplete backup',
@@ -88,3 +94,11 @@ async function backUp(flags: FlagValues<typeof backupFlags>): Promise<JobResult>
     for (const client of clients) await client[Symbol.asyncDispose]();
   }
 }
+
+/** etcd checks a password slowly on purpose, which takes many seconds on a busy machine. */
+const loginWithinMs = 20_000;
+
+const withPatientLogin = ({ credentials, ...target }: EtcdTarget): EtcdTarget => ({
+  ...target,
+  ...(credentials && { credentials: { ...credentials, loginWithinMs } }),
+});

@@ -20,14 +20,25 @@ interface Described {
 
 export function command<const T extends FlagTable>({
   run,
+  onBadFlags,
   ...described
 }: Described & {
   readonly flags: T;
   /** Ends with 0 unless it returns another code or throws. */
   readonly run: (flags: FlagValues<T>) => Promise<number | void> | void;
+  /** Hears of words that cannot be read as flags, before the command ends with that error. */
+  readonly onBadFlags?: (words: readonly string[], error: unknown) => Promise<unknown>;
 }): Command {
+  const read = async (name: string, words: readonly string[]): Promise<FlagValues<T>> => {
+    try {
+      return readFlags(name, described.flags, words);
+    } catch (error) {
+      await onBadFlags?.(words, error);
+      throw error;
+    }
+  };
   const start = async (name: string, words: readonly string[]) =>
-    (await run(readFlags(name, described.flags, words))) ?? exitCode.held;
+    (await run(await read(name, words))) ?? exitCode.held;
   return { ...described, start };
 }
 

@@ -20,7 +20,7 @@ import { readResult } from '../report/matrix/results.ts';
 import { runDrill } from '../run/run-drill.ts';
 import { kubernetesLines } from './backup/kubernetes-lines.ts';
 import { ageCheck } from './backup/name-backup.ts';
-import { type JobResult, unattended } from './backup/unattended.ts';
+import { type JobResult, reportBadFlags, unattended } from './backup/unattended.ts';
 import { command } from './command.ts';
 import { commandLine } from './command-line.ts';
 import { interruptSignal } from './interrupt.ts';
@@ -47,6 +47,7 @@ export default command({
     2: 'Inconclusive, for example because the backup has no keys, its etcd is not available, or `--max-age` meets an unknown age',
     3: 'The backup was rejected, or the rehearsal could not run',
   },
+  onBadFlags: (words, error) => reportBadFlags('rehearsal', words, error),
   run: async (flags) => {
     try {
       return await unattended('rehearsal', flags, () => run(flags));

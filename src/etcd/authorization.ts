@@ -11,6 +11,8 @@ export interface Credentials {
   readonly user: string;
   /** A function, so that printing the object does not reveal it. */
   readonly password: () => string;
+  /** How long a login may take before the deadline of a call begins. Without it, the login counts against that deadline. */
+  readonly loginWithinMs?: number;
   /** Where to log in if the member is a learner: it accepts the tokens of voters, but issues none. */
   readonly voters?: readonly { readonly address: string; readonly tls?: Tls }[];
 }
@@ -21,7 +23,7 @@ export type Authorized =
   | { readonly kind: 'refused'; readonly message: string };
 
 /** One user's token for one connection, requested when it is first needed. */
-export interface Authorization {
+export interface Authorization extends Pick<Credentials, 'loginWithinMs'> {
   headers(deadlineMs: number): Promise<Authorized>;
   /** The next call requests a new token. */
   forget(): void;
@@ -34,6 +36,7 @@ export function openAuthorization(connection: Connection, credentials: Credentia
   let last: Authorized | undefined;
   let renewsAtMs = Infinity;
   return {
+    ...(credentials.loginWithinMs && { loginWithinMs: credentials.loginWithinMs }),
     async headers(deadlineMs) {
       if (Date.now() >= renewsAtMs) void renewEarly();
       asked ??= last === undefined ? authorize(deadlineMs) : renew(last, deadlineMs);

@@ -20,10 +20,12 @@ export async function authorizedCall(
   options: CallOptions,
 ): Promise<CallEnd> {
   if (authorization === undefined) return call(connection, path, framed, options);
-  const endsMs = performance.now() + options.deadlineMs;
+  const { loginWithinMs } = authorization;
+  let endsMs = performance.now() + options.deadlineMs;
   const leftMs = (): number => Math.max(1, endsMs - performance.now());
   const attempt = async (): Promise<CallEnd> => {
-    const authorized = await authorization.headers(leftMs());
+    const authorized = await authorization.headers(loginWithinMs ?? leftMs());
+    if (loginWithinMs !== undefined) endsMs = performance.now() + options.deadlineMs;
     if (authorized.kind === 'refused')
       return { kind: 'failure', failure: { kind: 'never-sent', message: authorized.message } };
     const metadata = [...(options.metadata ?? []), ...authorized.headers];

@@ -1,5 +1,6 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { DrillError, exitCode, messageOf } from '../../lib/errors.ts';
-import { eventually } from '../../lib/wait.ts';
+import { unlessAborted } from '../../lib/wait.ts';
 import { openAdmin } from '../../etcd/admin.ts';
 import type { MemberStatus } from '../../etcd/admin-answers.ts';
 import { learnerRefusal } from '../../etcd/authorization.ts';
@@ -21,6 +22,7 @@ export interface Acknowledged {
 const readWithinMs = 2000;
 /** Long enough for several elections. */
 const answeredWithinMs = 10_000;
+const betweenRoundsMs = 200;
 
 /**
  * Sends a linearizable read to every endpoint, and returns the highest revision. Retries while no
@@ -49,25 +51,24 @@ async function answersOf(
   signal: AbortSignal | undefined,
   withinMs: number,
 ): Promise<readonly [Found, ...Found[]]> {
-  let silent: readonly Silence[] = [];
-  try {
-    const wait = { subject: 'an answer', withinMs, code: exitCode.couldNotRun };
-    return await eventually({ ...wait, everyMs: 200, ...(signal && { signal }) }, async () => {
-      const answers = await Promise.all(clients.map(ask));
-      silent = answers.filter((answer) => 'error' in answer);
-      const [first, ...others] = answers.filter((answer) => 'revision' in answer);
-      return first && [first, ...others];
-    });
-  } catch (error) {
-    if (!(error instanceof DrillError)) throw error;
-    signal?.throwIfAborted();
-    const reasons = silent.map((each) => `\n  ${each.target.member}: ${messageOf(each.error)}`);
-    throw new DrillError(
-      `No endpoint answered a linearizable read, so a backup could miss acknowledged writes:${reasons.join('')}\n${adviceFor(silent)}`,
-      exitCode.couldNotRun,
-      error,
-    );
+  const endsMs = performance.now() + withinMs;
+  // A round that has begun is finished, because a login may take longer than the whole wait.
+  for (;;) {
+    const round = Promise.all(clients.map(ask));
+    const answers = await (signal ? unlessAborted(round, signal) : round);
+    const [first, ...others] = answers.filter((answer) => 'revision' in answer);
+    if (first) return [first, ...others];
+    if (performance.now() > endsMs) throw unanswered(answers.filter((answer) => 'error' in answer));
+    await sleep(betweenRoundsMs);
   }
+}
+
+function unanswered(silent: readonly Silence[]): DrillError {
+  const reasons = silent.map((each) => `\n  ${each.target.member}: ${messageOf(each.error)}`);
+  return new DrillError(
+    `No endpoint answered a linearizable read, so a backup could miss acknowledged writes:${reasons.join('')}\n${adviceFor(silent)}`,
+    exitCode.couldNotRun,
+  );
 }
 
 export const needsRoot =

@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { chmodSync, existsSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { basename } from 'node:path';
+import { parseArgs } from 'node:util';
 import { type Job, type JobEnd, jobMetrics, type JobSuccess } from '../../alerts/job-metrics.ts';
 import { DrillError, exitCode, explained, gravestCode, messageOf } from '../../lib/errors.ts';
 import { readText } from '../../lib/read-text.ts';
@@ -69,6 +70,23 @@ export async function unattended(
   });
   if (end.status === 'rejected') throw end.reason;
   return code();
+}
+
+/** Reports a mistake in other flags as a failure of the job, because nobody reads the output of a timer. */
+export function reportBadFlags(
+  job: Job,
+  words: readonly string[],
+  error: unknown,
+): Promise<number> {
+  const options = {
+    'metrics-file': { type: 'string' },
+    'webhook-file': { type: 'string' },
+  } as const;
+  const { values } = parseArgs({ args: [...words], options, strict: false });
+  const named = Object.entries(values).filter(
+    ([name, value]) => name in options && typeof value === 'string',
+  );
+  return unattended(job, Object.fromEntries(named), () => Promise.reject(error));
 }
 
 /** Each line ends as a sentence. */

@@ -52,6 +52,23 @@ test('only a failure reaches the webhook, with its cause', async () => {
   ]);
 });
 
+test.for([['backup'], ['rehearse', 'backups']])(
+  'a mistyped flag of %s is reported',
+  async (words) => {
+    using folder = temporaryFolder();
+    await using webhook = await startWebhook();
+    const metrics = join(folder.path, 'my "etcd".prom');
+    const flags = [
+      '--webhook-file',
+      written(folder.path, webhook.url),
+      `--metrics-file=${metrics}`,
+    ];
+    expect(await drillHere([...words, '--kep', '7d', ...flags])).toMatchObject({ exitCode: 3 });
+    expect(webhook.told).toEqual([{ text: expect.stringMatching(/exit code 3: .*--kep/) }]);
+    expect(Object.values(valuesIn(metrics))).toContain(3);
+  },
+);
+
 test.for(['missing/etcd.prom', 'etcd.txt'])(
   'metrics that cannot go to %s are a failure',
   async (name) => {
