@@ -11,9 +11,10 @@ import { hashInTurn, mostHashedBytes } from '../../etcd/hash-in-turn.ts';
 import { isProxy } from '../../etcd/is-proxy.ts';
 import { DrillError, exitCode, messageOf } from '../../lib/errors.ts';
 import { listed } from '../../lib/listed.ts';
-import { amount, bytes, visible } from '../../lib/format.ts';
+import { amount, visible } from '../../lib/format.ts';
 import type { SnapshotSummary } from '../snapshot/open-snapshot.ts';
 import { readRevisions } from './acknowledged.ts';
+import { comparePages } from './compare-pages.ts';
 
 /** The other members at the revision of a backup, by name. */
 export interface DataComparison {
@@ -28,6 +29,12 @@ export interface DataComparison {
   readonly lostKeys?: number;
 }
 
+export interface CompareOptions {
+  /** A larger database is compared by pages, because writes wait while a member hashes it. */
+  readonly mostHashedBytes?: number;
+  readonly signal?: AbortSignal;
+}
+
 /**
  * Compares the data of the member that served a backup with that of the others, because etcd itself rarely notices a
  * difference. `cluster` is the reason if the members are unknown. Throws a `DrillError` with exit code 1 unless most
@@ -37,9 +44,10 @@ export async function compareData(
   source: EtcdClient,
   backup: Backup,
   cluster: FoundCluster | string,
+  options: CompareOptions = {},
 ): Promise<DataComparison> {
   await requireSameAccess(source, backup);
-  const comparison = await compareMembers(source, backup, cluster);
+  const comparison = await compareMembers(source, backup, cluster, options);
   const members = typeof cluster === 'string' ? [] : cluster.members;
   const alike = members.filter(
     ({ name, target }) =>
@@ -78,12 +86,16 @@ async function requireSameAccess(
   );
 }
 
-type Backup = Pick<SnapshotSummary, 'revision' | 'keys' | 'authEnabled' | 'users' | 'roles'>;
+type Backup = Pick<
+  SnapshotSummary,
+  'path' | 'revision' | 'keys' | 'authEnabled' | 'users' | 'roles'
+>;
 
 async function compareMembers(
   source: EtcdClient,
   backup: Backup,
   cluster: FoundCluster | string,
+  options: CompareOptions,
 ): Promise<DataComparison> {
   const { revision, authEnabled } = backup;
   const cannot = (reason: string) => ({ same: [], different: [], notCompared: [reason] });
@@ -94,23 +106,18 @@ async function compareMembers(
   if (own === undefined || sharing.length > 0)
     return cannot(`${source.target.member} leads to several members`);
   const others = members.filter((each) => each !== own && !each.info.isLearner);
-  const { dbSizeInUseBytes: size = own.status.dbSizeBytes } = own.status;
-  const isLarge = size > mostHashedBytes;
-  const hashed: Result[] = [];
-  for (const at of isLarge ? [] : await revisionsToHash(source, revision))
-    for (const [index, result] of (await byHash(source, own, others, at)).entries())
-      hashed[index] = worse(hashed[index] ?? result, result);
+  const byKeys = await compareKeys(source, backup, own, others, options);
   const drifts = await driftsOf(own, others);
   const lacking = await lackedBy(own, others, authEnabled);
   const [ownLacks, ...theyLack] = lacking.map((entries) => entries?.join());
   const results = others.map(({ name }, index): Result & { name: string } => {
     const [drift, lacks] = [drifts[index], theyLack[index]];
-    const { data = 'same' } = hashed[index] ?? {};
+    const { data = 'same' } = byKeys[index] ?? {};
     if (data === 'same' && ownLacks !== undefined && lacks !== undefined && lacks !== ownLacks)
       return { name, data: `lacks ${lacks}` };
     return drift === 'ahead' || drift === 'behind'
       ? { name, data: drift }
-      : { name, ...hashed[index] };
+      : { name, ...byKeys[index] };
   });
   const same = results.filter(({ data }) => data === 'same').map(({ name }) => name);
   const differing = results.filter(({ data }) => data !== undefined && data !== 'same');
@@ -136,13 +143,29 @@ async function compareMembers(
     same,
     different,
     notCompared: [
-      ...(isLarge ? [`writes wait while members hash ${bytes(size)}`] : []),
       ...(unlisted.length > 0 ? [`the users and leases of ${listed(unlisted)}`] : []),
       ...results.flatMap(({ name, reason }) => (reason === undefined ? [] : `${name} (${reason})`)),
       ...missing.map(({ info, silence }) => `${info.name || info.id} (${whyMissing(silence)})`),
     ],
     ...(others.length > 0 && neverCompared(backup)),
   };
+}
+
+async function compareKeys(
+  source: EtcdClient,
+  backup: Backup,
+  own: FoundMember,
+  others: readonly FoundMember[],
+  options: CompareOptions,
+): Promise<Result[]> {
+  const { dbSizeInUseBytes: size = own.status.dbSizeBytes } = own.status;
+  if (size > (options.mostHashedBytes ?? mostHashedBytes))
+    return comparePages(backup, others, options.signal);
+  const hashed: Result[] = [];
+  for (const at of await revisionsToHash(source, backup.revision))
+    for (const [index, result] of (await byHash(source, own, others, at)).entries())
+      hashed[index] = worse(hashed[index] ?? result, result);
+  return hashed;
 }
 
 function neverCompared({

@@ -11,7 +11,7 @@ import { openSnapshot, type SnapshotSummary } from '../snapshot/open-snapshot.ts
 import { drillVersion } from '../../lib/version.ts';
 import { eventually } from '../../lib/wait.ts';
 import { type Acknowledged, isCurrent } from './acknowledged.ts';
-import { compareData, type DataComparison } from './compare-data.ts';
+import { compareData, type CompareOptions, type DataComparison } from './compare-data.ts';
 import { manifestPath, type Manifest } from './manifest.ts';
 import { partPath } from './part-files.ts';
 import { nameFinally, writeAndRead, writeText } from './write-stream.ts';
@@ -30,7 +30,7 @@ export interface Backup {
   readonly isOfKubernetes?: true;
 }
 
-export interface BackupRequest {
+export interface BackupRequest extends CompareOptions {
   readonly source: EtcdClient;
   /** See `acknowledged`; undefined for a survivor, whose cluster has no leader to ask. */
   readonly known: Acknowledged | undefined;
@@ -44,7 +44,6 @@ export interface BackupRequest {
   readonly now: () => Date;
   /** How much longer than usual an election of this cluster may take. */
   readonly extraMs?: number;
-  readonly signal?: AbortSignal;
 }
 
 /** The member lacks writes that the cluster has acknowledged. */
@@ -75,7 +74,7 @@ export async function takeBackup(request: BackupRequest): Promise<Backup> {
     if (request.known) await refuseAhead(source, status, summary);
     if (summary.alarms.some(({ alarm }) => alarm === 'CORRUPT')) throw corrupt(source);
     const comparison = request.cluster
-      ? await compareData(source, summary, request.cluster)
+      ? await compareData(source, summary, request.cluster, request)
       : undefined;
     const file = nameOf(takenAt, summary.revision);
     const members = await membersIn(summary, source);

@@ -18,6 +18,7 @@ import {
 } from '../../../src/etcd/proto/etcd_pb.js';
 import { exitCode } from '../../../src/lib/errors.ts';
 import { answer, type FakeAnswer, startFakeEtcd } from '../../fixtures/fake-etcd.ts';
+import { goldenSnapshot, temporaryFolder, written } from '../../fixtures/snapshots.ts';
 
 const denied: FakeAnswer = { code: 7, details: 'etcdserver: permission denied' };
 
@@ -97,7 +98,12 @@ async function compared(
   const [source] = clients;
   if (source === undefined) throw new Error('no member');
   const found = await findMembers(clients.map(({ target }) => target));
-  return await compareData(source, { revision: 10, keys: 0, ...backup }, { ...found, missing });
+  const path = written(stack.use(temporaryFolder()).path, goldenSnapshot());
+  return await compareData(
+    source,
+    { path, revision: 10, keys: 0, ...backup },
+    { ...found, missing },
+  );
 }
 
 test('names the members that have the data of a backup, and those that were not compared', async () => {
@@ -201,7 +207,7 @@ test('counts the keys behind a proxy, whose members are unknown', async () => {
     answer(RangeResponseSchema, { header: {}, count: 3n }),
   );
   await using source = openClient({ member: 'proxy', address: proxy.address });
-  const backup = { revision: 10, keys: 2, authEnabled: false, users: 0, roles: 0 };
+  const backup = { path: 'unread', revision: 10, keys: 2, authEnabled: false, users: 0, roles: 0 };
   expect(await compareData(source, backup, 'it is a proxy')).toMatchObject({
     notCompared: ['it is a proxy'],
     lostKeys: 1,
