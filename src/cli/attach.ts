@@ -1,36 +1,29 @@
-import { dirname, resolve } from 'node:path';
-import { parseClusterFile, readClusterFile } from '../cluster/external/cluster-file.ts';
-import { findContainers } from '../cluster/external/find-containers.ts';
-import type { Place } from '../cluster/external/identify-members.ts';
+import type { Found } from '../cluster/external/find/found.ts';
 import { limitsOf } from '../cluster/external/limits.ts';
 import {
   type Attendance,
   readAttendance,
   showsOutage,
 } from '../cluster/external/read-attendance.ts';
+import { saveCluster } from '../cluster/external/save-cluster.ts';
+import { votersAmong } from '../cluster/external/spec-of.ts';
 import type { SurveyedMember } from '../cluster/external/survey.ts';
 import { whyNotWrite } from '../cluster/external/warnings.ts';
-import { connectEngine } from '../docker/connect-engine.ts';
-import { fromHome } from '../docker/home-folder.ts';
 import type { Login } from '../diagnosis/commands.ts';
 import { askForAccess } from '../etcd/read-access.ts';
 import { faultKinds } from '../faults/registry.ts';
 import { quoted } from '../lib/advice.ts';
-import { DrillError } from '../lib/errors.ts';
-import { readParameters } from '../lib/parameters.ts';
 import { amount, visible } from '../lib/format.ts';
-import { settled } from '../run/cells.ts';
-import { everyBuiltIn, loadScenarios } from '../run/load-scenarios.ts';
-import { accessFlags, readEndpoints, readTargets } from './access.ts';
-import { findInPods, podLines } from './attach/find-in-pods.ts';
-import { filesGiven, findOnHosts, type Found } from './attach/find-on-hosts.ts';
+import { drillsFor } from '../run/external-drills.ts';
+import { accessFlags } from './access.ts';
+import { findNamed } from './attach/named-cluster.ts';
 import { outageLines } from './attach/outage-lines.ts';
+import { podLines } from './attach/pod-lines.ts';
 import { tableOf } from './attach/table.ts';
 import { command } from './command.ts';
 import { loginOf } from './diagnose/login.ts';
 import { flag } from './flag.ts';
 import { type FlagValues, inGroup } from './flags.ts';
-import { saveCluster, withPaths } from './save-cluster.ts';
 import { program, say } from './screen.ts';
 import { surveyPlaces } from './shared-cluster.ts';
 
@@ -76,7 +69,7 @@ export default command({
     3: 'It was not found, or is incomplete',
   },
   run: async (given) => {
-    const found = await find(given);
+    const found = await findNamed(given);
     const { places } = found;
     const attendance = await readAttendance(places);
     if (showsOutage(attendance)) return attachBroken(given, found, attendance);
@@ -121,60 +114,6 @@ const fileIn = ({ cluster }: Flags): string | undefined =>
 
 const loginFor = (given: Flags): Login => loginOf({ ...given, on: fileIn(given) }, process.env);
 
-async function find(given: Flags): Promise<Found> {
-  const { cluster, hosts, context, toolbox, secret } = given;
-  if (cluster?.startsWith('k8s:') && (hosts ?? given.endpoints) === undefined)
-    return findInPods(cluster, given);
-  if ((context ?? toolbox ?? secret) !== undefined)
-    throw new DrillError(
-      '`--context`, `--toolbox` and `--secret` need `k8s:NAMESPACE/STATEFULSET`.',
-    );
-  return findElsewhere(given);
-}
-
-async function findElsewhere(given: Flags): Promise<Found> {
-  const { cluster, label, hosts } = given;
-  const isNamed = (cluster ?? label ?? hosts) !== undefined;
-  const endpoints =
-    given.endpoints ??
-    given['discovery-srv'] ??
-    (isNamed ? undefined : process.env['ETCDCTL_ENDPOINTS']);
-  const [, project] = /^compose:(.+)$/.exec(cluster ?? '') ?? [];
-  if ([cluster, label, endpoints, hosts].filter((way) => way !== undefined).length !== 1)
-    throw new DrillError(
-      'Name one cluster: `compose:PROJECT`, `k8s:NAMESPACE/STATEFULSET`, a cluster file, `--hosts HOST,…`, `--label KEY=VALUE` or `--endpoints HOST:PORT,…`.',
-    );
-  if (cluster !== undefined && project === undefined) return findInFile(cluster);
-  if (hosts !== undefined) return findOnHosts(hosts.split(/[\s,]+/).filter(Boolean), given);
-  const places =
-    endpoints === undefined
-      ? await findInContainers(given, label ?? `com.docker.compose.project=${project}`)
-      : (await readTargets(given, process.env)).map((target) => ({ target }));
-  return { places, tls: filesGiven(given) };
-}
-
-async function findInFile(path: string): Promise<Found> {
-  const places = await readClusterFile(path, process.env);
-  const { tls, user } = parseClusterFile(path);
-  return {
-    places,
-    user,
-    tls: tls && withPaths(tls, (file) => resolve(dirname(path), fromHome(file))),
-  };
-}
-
-async function findInContainers(given: Flags, label: string): Promise<Place[]> {
-  const engine = await connectEngine({ env: process.env });
-  const found = await findContainers(engine, label);
-  return found.flatMap(({ name, address, scheme, isLasting }) =>
-    readEndpoints(`${scheme}://${address}`, given, process.env).map((target): Place => ({
-      target,
-      container: name,
-      isMoving: !isLasting,
-    })),
-  );
-}
-
 function describe(members: readonly SurveyedMember[]): string[] {
   const [first] = members;
   const rows = members.map((member) => [
@@ -191,20 +130,6 @@ function describe(members: readonly SurveyedMember[]): string[] {
   ];
 }
 
-const countVoters = (members: readonly SurveyedMember[]): number =>
-  members.filter(({ info }) => !info.isLearner).length;
-
-/** The drills that work there. */
-export const drillsFor = async (members: readonly SurveyedMember[]): Promise<string[]> =>
-  (await loadScenarios([everyBuiltIn])).flatMap(({ name, scenario }) => {
-    const { external, harmless = false, parameters: table = {} } = scenario.definition;
-    const parameters = readParameters(name, table, []);
-    const faults = external && settled(external, { parameters }).map(({ kind }) => kind);
-    // Drills with faults expect that the cluster can spare a member.
-    const isFit = harmless || countVoters(members) >= (faults?.length === 0 ? 2 : 3);
-    return faults && isFit && limitsOf(members, faults).length === 0 ? [name] : [];
-  });
-
 /** Which drills and faults work there, and why others do not. */
 function possible(members: readonly SurveyedMember[], drills: readonly string[]): string[] {
   const external = faultKinds.filter((kind) => kind.external !== undefined);
@@ -212,7 +137,7 @@ function possible(members: readonly SurveyedMember[], drills: readonly string[])
   return [
     '',
     `Drills  ${drills.join(', ')}`,
-    ...(countVoters(members) >= 3 ? [] : ['        All others need more voting members.']),
+    ...(votersAmong(members).length >= 3 ? [] : ['        All others need more voting members.']),
     `Faults  ${faults.map(({ name }) => name).join(', ') || 'none'}`,
     ...limitsOf(members, external).map((limit) => `        ${limit}.`),
     '        All others need a cluster that drill starts.',

@@ -30,14 +30,14 @@ import {
   admit,
   clusterName,
   flagsAbout,
-  ignoredSettings,
   imagesOf,
   membersIn,
   refuseOwnClusters,
-  specOf,
 } from './shared-cluster.ts';
 import type { SettledCell, SettledRun } from '../run/settled-run.ts';
 import { settleRun } from './settle-run.ts';
+import { specOf } from '../cluster/external/spec-of.ts';
+import { ignoredSettings } from '../run/external-drills.ts';
 import { screen } from './screen.ts';
 
 export default command({

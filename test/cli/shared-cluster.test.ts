@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { pipeline } from 'node:stream';
 import { createServer } from 'node:tls';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { ignoredSettings } from '../../src/cli/shared-cluster.ts';
+import { ignoredSettings } from '../../src/run/external-drills.ts';
 import { createAuthority } from '../../src/cluster/started/authority.ts';
 import {
   AlarmResponseSchema,

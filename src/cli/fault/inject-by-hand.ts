@@ -9,7 +9,10 @@ import { sidecarEngineFor } from '../../cluster/external/sidecar-engine.ts';
 import type { SurveyedMember } from '../../cluster/external/survey.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { printSteps } from '../../docker/setup/print-steps.ts';
-import { agree, membersIn, requireRoom, specOf } from '../shared-cluster.ts';
+import { requireRoom } from '../../cluster/external/admission.ts';
+import { specOf } from '../../cluster/external/spec-of.ts';
+import { loginOf } from '../diagnose/login.ts';
+import { agree, membersIn } from '../shared-cluster.ts';
 import { resolveTargets } from '../../cluster/targets.ts';
 import { connectEngine } from '../../docker/connect-engine.ts';
 import type { Engine } from '../../docker/engine.ts';
@@ -49,7 +52,7 @@ export async function injectByHand(settled: SettledFault): Promise<ExitCode> {
         '`--dry-run` is for clusters that drill started. Try the fault with `drill up`.',
       );
     requirePossible(settled.kind, members);
-    await requireRoom(members, settled.on);
+    await requireRoom(members, loginOf({ on: settled.on }, process.env));
     await agree(settled.kind.name, settled.on, members, settled.guest);
   }
   const interrupt = interruptSignal({

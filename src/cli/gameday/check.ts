@@ -14,7 +14,9 @@ import { exitCode, messageOf } from '../../lib/errors.ts';
 import { amount, duration } from '../../lib/format.ts';
 import { command } from '../command.ts';
 import { loginOf } from '../diagnose/login.ts';
-import { membersIn, requireBackup, specOf } from '../shared-cluster.ts';
+import { membersIn } from '../shared-cluster.ts';
+import { requireBackup } from '../../backup/take/require-backup.ts';
+import { specOf } from '../../cluster/external/spec-of.ts';
 import { print } from './print.ts';
 import { advice } from '../../lib/advice.ts';
 import { flag } from '../flag.ts';
@@ -110,7 +112,7 @@ async function backupFindings(
   const neededAtMs = await backupNeededAtMs(plan);
   if (backup === false || neededAtMs === undefined) return [];
   try {
-    await requireBackup(members, cluster, { backup }, 'set `backup: false` in the plan');
+    await requireBackup(members, cluster, backup, 'set `backup: false` in the plan');
     const newest = await newestOf(await backupsIn(backup), identityOf(members));
     return [{ what: 'Backup', problem: newest && expiryProblem(newest, neededAtMs, Date.now()) }];
   } catch (error) {

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { statSync, symlinkSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { specOf } from '../../../src/cli/shared-cluster.ts';
+import { specOf } from '../../../src/cluster/external/spec-of.ts';
 import { timeoutsOf } from '../../../src/cluster/external/member-timeouts.ts';
 import type { SurveyedMember } from '../../../src/cluster/external/survey.ts';
 import type { FaultTarget } from '../../../src/cluster/fault.ts';

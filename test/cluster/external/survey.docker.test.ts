@@ -1,7 +1,7 @@
 import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { specOf } from '../../../src/cli/shared-cluster.ts';
+import { specOf } from '../../../src/cluster/external/spec-of.ts';
 import { findContainers } from '../../../src/cluster/external/find-containers.ts';
 import type { IdentifiedMember } from '../../../src/cluster/external/identify-members.ts';
 import { findData } from '../../../src/cluster/external/container-data.ts';

@@ -1,10 +1,27 @@
+import type { Access } from '../../../etcd/client.ts';
 import { DrillError } from '../../../lib/errors.ts';
-import { ask, ifStatus, type Namespace, pathIn, readStatefulSet } from './api.ts';
-import { findEtcdContainer } from './etcd-container.ts';
-import type { Pod } from './objects.ts';
+import { placesOfPods } from '../cluster-file.ts';
+import type { Place } from '../identify-members.ts';
+import { currentContext } from '../pods/api-server.ts';
+import { ask, ifStatus, type Namespace, pathIn, readStatefulSet } from '../pods/api.ts';
+import { findEtcdContainer } from '../pods/etcd-container.ts';
+import type { Pod } from '../pods/objects.ts';
+
+/** Finds the members in the pods of a StatefulSet, or in those with a label. Their places always name the context. */
+export async function findInPods(
+  namespace: Namespace,
+  pods: { readonly statefulSet: string } | { readonly label: string },
+  given: Access,
+): Promise<Place[]> {
+  const where = { ...namespace, context: namespace.context ?? (await currentContext()) };
+  const names = await ('label' in pods
+    ? podsWithLabel(where, pods.label)
+    : podsOfStatefulSet(where, pods.statefulSet));
+  return placesOfPods(where, names, given);
+}
 
 /** The names of all pods of a StatefulSet, also of those that do not exist at the moment. */
-export async function podsOfStatefulSet(where: Namespace, name: string): Promise<string[]> {
+async function podsOfStatefulSet(where: Namespace, name: string): Promise<string[]> {
   const found = await readStatefulSet(where, name).catch(ifStatus(404));
   if (found === undefined)
     throw new DrillError(
@@ -16,7 +33,7 @@ export async function podsOfStatefulSet(where: Namespace, name: string): Promise
 }
 
 /** Jobs that take backups or defragment often have the labels and the image of the members. */
-export async function podsWithLabel(where: Namespace, label: string): Promise<string[]> {
+async function podsWithLabel(where: Namespace, label: string): Promise<string[]> {
   const path = pathIn(where, `pods?labelSelector=${encodeURIComponent(label)}`);
   const { items } = await ask<{ items: Pod[] }>(where, path);
   const isJob = ({ metadata }: Pod) => metadata.ownerReferences?.some(({ kind }) => kind === 'Job');

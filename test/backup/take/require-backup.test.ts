@@ -1,16 +1,16 @@
 import { writeFileSync } from 'node:fs';
 import { fromBinary } from '@bufbuild/protobuf';
 import { expect, test } from 'vitest';
-import type { StoredKeyValue } from '../../src/etcd/key-value.ts';
-import { openSnapshot } from '../../src/backup/snapshot/open-snapshot.ts';
-import { liveKeys } from '../../src/backup/snapshot/revisions.ts';
-import { openSnapshotFile } from '../../src/backup/snapshot/snapshot-file.ts';
-import type { Manifest } from '../../src/backup/take/manifest.ts';
-import { requireBackup } from '../../src/cli/shared-cluster.ts';
-import type { IdentifiedMember } from '../../src/cluster/external/identify-members.ts';
-import { RangeRequestSchema, RangeResponseSchema } from '../../src/etcd/proto/etcd_pb.js';
-import { answer, type FakeAnswer, startFakeEtcd } from '../fixtures/fake-etcd.ts';
-import { goldenSnapshot, temporaryFolder, written } from '../fixtures/snapshots.ts';
+import type { StoredKeyValue } from '../../../src/etcd/key-value.ts';
+import { openSnapshot } from '../../../src/backup/snapshot/open-snapshot.ts';
+import { liveKeys } from '../../../src/backup/snapshot/revisions.ts';
+import { openSnapshotFile } from '../../../src/backup/snapshot/snapshot-file.ts';
+import type { Manifest } from '../../../src/backup/take/manifest.ts';
+import { requireBackup } from '../../../src/backup/take/require-backup.ts';
+import type { IdentifiedMember } from '../../../src/cluster/external/identify-members.ts';
+import { RangeRequestSchema, RangeResponseSchema } from '../../../src/etcd/proto/etcd_pb.js';
+import { answer, type FakeAnswer, startFakeEtcd } from '../../fixtures/fake-etcd.ts';
+import { goldenSnapshot, temporaryFolder, written } from '../../fixtures/snapshots.ts';
 
 const hourMs = 3_600_000;
 
@@ -63,7 +63,7 @@ async function required(
     const status = { clusterId: 'c1', revision, version: manifest.etcdVersion };
     running.push({ status, target } as IdentifiedMember);
   }
-  await requireBackup(running, 'staging.yaml', { backup: folder.path });
+  await requireBackup(running, 'staging.yaml', folder.path, 'add `--without-backup`');
 }
 
 test('accepts an intact backup of the last day', () => required({}));

@@ -1,15 +1,14 @@
 import { existsSync, realpathSync, statSync } from 'node:fs';
 import { dirname, relative, resolve } from 'node:path';
 import { stringify } from 'yaml';
-import { type ClusterFile, parseClusterFile } from '../cluster/external/cluster-file.ts';
-import type { Place } from '../cluster/external/identify-members.ts';
-import type { Namespace } from '../cluster/external/pods/api.ts';
-import { endpointOf, endpointText } from '../etcd/endpoint.ts';
-import { DrillError, messageOf } from '../lib/errors.ts';
-import { makeFolder } from '../lib/private-folder.ts';
-import { writeWhole } from '../report/formats/reporter.ts';
-import type { Found } from './attach/find-on-hosts.ts';
-import { writableFolder } from './writable-folder.ts';
+import { type ClusterFile, parseClusterFile } from './cluster-file.ts';
+import type { Place } from './identify-members.ts';
+import type { Namespace } from './pods/api.ts';
+import { endpointOf, endpointText } from '../../etcd/endpoint.ts';
+import { DrillError, explained } from '../../lib/errors.ts';
+import { makeFolder } from '../../lib/private-folder.ts';
+import { writeWhole } from '../../report/formats/reporter.ts';
+import type { Found } from './find/found.ts';
 
 type Files = NonNullable<ClusterFile['tls']>;
 
@@ -42,10 +41,14 @@ export async function saveCluster(
     ...(tls && { tls: withPaths(tls, (each) => relative(dirname(resolve(path)), resolve(each))) }),
     ...(user !== undefined && { user }),
   };
-  writableFolder(dirname(path), '--save', makeFolder);
-  await writeWhole(exists ? realpathSync(path) : path, stringify(file)).catch((error: unknown) => {
-    throw new DrillError(`Cannot write ${path}: ${messageOf(error)}.`, undefined, error);
-  });
+  const write = async (): Promise<void> => {
+    makeFolder(dirname(path));
+    await writeWhole(exists ? realpathSync(path) : path, stringify(file));
+  };
+  await explained(
+    write,
+    (reason) => `Cannot write ${path}: ${reason}. Choose another file with \`--save\`.`,
+  );
 }
 
 const namespaceOf = ({ context, namespace, secret, toolbox }: Namespace): Namespace => ({

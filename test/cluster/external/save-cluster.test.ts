@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { saveCluster } from '../../src/cli/save-cluster.ts';
-import { temporaryFolder, written } from '../fixtures/snapshots.ts';
+import { saveCluster } from '../../../src/cluster/external/save-cluster.ts';
+import { temporaryFolder, written } from '../../fixtures/snapshots.ts';
 
 const members = [{ target: { member: 'm1', address: '127.0.0.1:1' }, container: 'etcd-1' }];
 const saved = 'members:\n  - endpoint: http://127.0.0.1:1\n    container: etcd-1\n';

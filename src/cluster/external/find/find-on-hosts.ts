@@ -1,32 +1,16 @@
-import { type ClusterFile, readTls } from '../../cluster/external/cluster-file.ts';
-import {
-  chooseMember,
-  describeHostMembers,
-} from '../../cluster/external/describe/describe-member.ts';
-import {
-  chooseEtcd,
-  clientFilesOf,
-  clientUrlsOf,
-  findHostEtcds,
-} from '../../cluster/external/host-etcd.ts';
-import type { HostEtcd } from '../../cluster/external/host-process.ts';
-import type { Place } from '../../cluster/external/identify-members.ts';
-import { addressOfHost, hostPattern, openHostShell } from '../../cluster/external/ssh.ts';
-import type { Session } from '../../cluster/session.ts';
-import type { EtcdTarget } from '../../etcd/client.ts';
-import { askStatus, isAnswer, isSilence } from '../../etcd/locate-member.ts';
-import { withFlags } from '../../etcd/settings.ts';
-import { DrillError, ifForUser, messageOf } from '../../lib/errors.ts';
-import { hostIn } from '../../lib/own-address.ts';
-import { type AccessFlags, readEndpoints } from '../access.ts';
-
-/** Where the members are, and their certificates. */
-export interface Found {
-  readonly places: readonly Place[];
-  readonly tls?: ClusterFile['tls'];
-  /** In pods: the user that was named. Without one, their Secrets tell. */
-  readonly user?: string | undefined;
-}
+import { readTls } from '../cluster-file.ts';
+import { chooseMember, describeHostMembers } from '../describe/describe-member.ts';
+import { chooseEtcd, clientFilesOf, clientUrlsOf, findHostEtcds } from '../host-etcd.ts';
+import type { HostEtcd } from '../host-process.ts';
+import type { Place } from '../identify-members.ts';
+import { addressOfHost, hostPattern, openHostShell } from '../ssh.ts';
+import type { Session } from '../../session.ts';
+import type { EtcdTarget } from '../../../etcd/client.ts';
+import { askStatus, isAnswer, isSilence } from '../../../etcd/locate-member.ts';
+import { withFlags } from '../../../etcd/settings.ts';
+import { DrillError, ifForUser, messageOf } from '../../../lib/errors.ts';
+import { hostIn } from '../../../lib/own-address.ts';
+import type { Found, GivenAccess } from './found.ts';
 
 interface OnHost {
   readonly host: string;
@@ -35,7 +19,7 @@ interface OnHost {
 }
 
 /** Finds the member on each host, whether or not it runs. Uses the certificates of the first, unless others are given. */
-export async function findOnHosts(hosts: readonly string[], given: AccessFlags): Promise<Found> {
+export async function findOnHosts(hosts: readonly string[], given: GivenAccess): Promise<Found> {
   const read = await Promise.all(hosts.map(readHost));
   const first = read.find((each) => 'urls' in each);
   if (first === undefined)
@@ -44,13 +28,13 @@ export async function findOnHosts(hosts: readonly string[], given: AccessFlags):
     read.map(async (each) => ('urls' in each ? each : like(first, each))),
   );
   const isSecured = found.some(({ urls }) => urls.some((url) => url.startsWith('https:')));
-  const own = filesGiven(given);
+  const own = given.files;
   const tls = own ?? (isSecured ? { host: first.host, ...first.files } : undefined);
   const access = tls && !own ? await readTls(tls) : undefined;
   const places = await Promise.all(
     found.map(async ({ host, urls }): Promise<Place> => {
       const targets = urls
-        .flatMap((url) => readEndpoints(url, given, process.env))
+        .flatMap(given.targetsAt)
         .map((target) => ({ ...target, ...(access && target.tls && { tls: access }) }));
       return { target: await likeliest(host, targets), host };
     }),
@@ -116,10 +100,4 @@ async function likeliest(host: string, targets: readonly EtcdTarget[]): Promise<
   throw new DrillError(
     `The etcd on ${host} listens only on loopback. Forward its client port, for example with \`ssh -N -L 2379:127.0.0.1:2379 ${host}\`, and write a cluster file with \`endpoint: 127.0.0.1:2379\` and \`host: ${host}\` for this member.`,
   );
-}
-
-export function filesGiven({ cacert: ca, cert, key }: AccessFlags): ClusterFile['tls'] {
-  return (ca ?? cert)
-    ? { ...(ca && { ca }), ...(cert && { cert }), ...(key && { key }) }
-    : undefined;
 }

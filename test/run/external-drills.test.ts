@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { drillsFor } from '../../src/cli/attach.ts';
+import { drillsFor } from '../../src/run/external-drills.ts';
 import type { SurveyedMember } from '../../src/cluster/external/survey.ts';
 
 const member = { name: 'm1', lacks: {}, info: { isLearner: false } } as unknown as SurveyedMember;
