@@ -45,6 +45,12 @@ export const applicationFile = z.strictObject({
   compose: text
     .optional()
     .describe('A Compose file that drill starts on the network of the cluster'),
+  allowVolumes: z
+    .array(text, 'expected a list of volume names')
+    .optional()
+    .describe(
+      'External volumes of the Compose file that the services may use, by their names in Docker',
+    ),
   readyWithin: duration
     .optional()
     .describe(

@@ -8,6 +8,8 @@ export interface Application {
   readonly file?: string;
   /** The absolute path of the Compose file that drill starts. */
   readonly compose?: string;
+  /** External volumes that its services may use. */
+  readonly allowedVolumes?: readonly string[];
   readonly readyWithinMs: number;
   readonly settleMs: number;
   readonly probes: readonly Probe[];

@@ -2,9 +2,11 @@ import { createHash } from 'node:crypto';
 import { z } from 'zod';
 import { labelsFor, nameOf, type RunIdentity } from '../cluster/started/naming.ts';
 
-const resources = z
-  .record(z.string(), z.looseObject({ external: z.unknown().optional() }).nullable())
-  .default({});
+const declared = z.object({
+  name: z.string().optional(),
+  external: z.union([z.boolean(), z.object({ name: z.string().optional() })]).optional(),
+});
+const resources = z.record(z.string(), declared.nullable()).default({});
 
 /** What drill needs of the output of `compose config`. */
 export const composeConfig = z.object({

@@ -66,6 +66,7 @@ function settle(
   const usualMs = compose ? startedReadyMs : runningReadyMs;
   return {
     ...(compose && { compose }),
+    ...(file.allowVolumes && { allowedVolumes: file.allowVolumes }),
     readyWithinMs: durationMs(file.readyWithin ?? usualMs),
     settleMs: durationMs(file.settle),
     probes,

@@ -14,6 +14,7 @@ import { awaitServices } from './await-services.ts';
 import { type ClientContext, clientsOf } from './clients-of.ts';
 import { composeConfig, composeOverride } from './compose-override.ts';
 import type { ComposeProgram } from './compose-program.ts';
+import { refuseExternalVolumes } from './external-volumes.ts';
 import { shareCertificates, variablesFor } from './share-access.ts';
 
 export interface ComposeContext extends ClientContext {
@@ -25,7 +26,7 @@ export interface ComposeContext extends ClientContext {
 /** Starts the services of a Compose file beside the members, and waits until they are healthy. The run removes them. */
 export async function startCompose(
   file: string,
-  { probes, readyWithinMs }: Application,
+  { probes, readyWithinMs, allowedVolumes }: Application,
   members: readonly Member[],
   context: ComposeContext,
 ): Promise<Client[]> {
@@ -39,6 +40,7 @@ export async function startCompose(
   const config = composeConfig.parse(
     parse(await runProgram(command, [...own, 'config'], { env, signal })),
   );
+  refuseExternalVolumes(config, allowedVolumes);
   const services = Object.keys(config.services);
   for (const probe of probes) requireServices(probe.name, probe.services, services);
 

@@ -72,6 +72,21 @@ test.each([
   ['{ run: a, maxGap: 3 }', 'application.probes.a.maxGap is 3: expected a duration such as 3s.'],
   ['{ every: 1s }', '2:6: application.probes.a: it has neither `http` nor `run`.'],
   ['{ run: a, http: b }', 'it has both `http` and `run`.'],
+  ...[
+    '[python3, check.py]',
+    '[sh, ./check.sh]',
+    '[pg_isready, -h, db]',
+    '[test, ready]',
+    '[cat, /no/such/file]',
+    '[CMD, pg_isready]',
+    "[wget, 'http://db/']",
+  ].map((list) => [`{ run: ${list} }`, 'looks like the words of one command']),
+  [
+    '{ run: [python3, check.py], in: db }',
+    'each entry of `run` is a command of its own, but this list looks like the words of one command. Write one command as a text, `run: python3 check.py`, or several in full, `run: [./check.sh a, ./check.sh b]`.',
+  ],
+  ["{ http: 'http://a/$DRILL_VALUE' }", 'Write `${DRILL_VALUE}`'],
+  ["{ http: 'http://a/', readBack: 'http://a/?v=$DRILL_VALUE' }", 'Write `${DRILL_VALUE}`'],
   ['{ run: a, in: db }', '`in` names services, but there is no `compose`.'],
   ['{ run: a, atMostOne: true }', '`atMostOne` needs several places.'],
   ['{ run: a, every: 1ms }', 'must be at least 20ms'],
@@ -81,6 +96,20 @@ test.each([
 ])('names the mistake in %s', (probe, message) => {
   const path = written(folder.path, `probes:\n  a: ${probe}\n`, 'app.yaml');
   expect(() => readApplication(path)).toThrow(message);
+});
+
+test.each([
+  '{ run: [python3] }',
+  '{ run: [python3 a.py, python3 b.py] }',
+  '{ run: [./a.sh, ./b.sh] }',
+  '{ run: [check-a, check-b] }',
+  "{ run: ['true', 'false'] }",
+  "{ run: ['true', 'PGHOST=b pg_isready'] }",
+  "{ run: 'echo $DRILL_VALUE' }",
+  "{ http: 'http://a/${DRILL_VALUE}?$filter=new' }",
+])('accepts %s', (probe) => {
+  const path = written(folder.path, `probes:\n  a: ${probe}\n`, 'app.yaml');
+  expect(readApplication(path).probes).toHaveLength(1);
 });
 
 test('reads a file that was saved on Windows, with paths relative to it', () => {
