@@ -61,8 +61,8 @@ function judge(run: RecordedRun, { others: boundMs }: z.output<typeof options>):
   const all = defragmentations(run);
   // etcd goes on after its client has given up.
   const unended = observed(run, 'defragmented').filter(
-    ({ error, durationMs }) =>
-      error !== undefined && (durationMs > boundMs || /no answer within|deadline/i.test(error)),
+    ({ error, durationMs, isTimeout }) =>
+      error !== undefined && (durationMs > boundMs || isTimeout),
   );
   const unknown = unended.map(
     ({ member, durationMs, error }) =>

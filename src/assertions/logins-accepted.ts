@@ -30,10 +30,9 @@ function judge(run: RecordedRun): Findings {
 }
 
 /** Silence counts as a refusal, unless the machine was stalled for half of it. */
-function violationOf({ t, member, after, refused = '' }: Observed<'login'>): Violation {
+function violationOf({ t, member, after, refused = '', silentMs }: Observed<'login'>): Violation {
   const message = `${member} refused a user who had just logged in, after ${after}: ${refused}`;
-  const tookMs = Number(/^no answer within (\d+) ms/.exec(refused)?.[1] ?? 0);
-  return tookMs === 0
+  return silentMs === 0
     ? { message }
-    : tooLate(message, { startMs: t - tookMs, endMs: t }, tookMs / 2);
+    : tooLate(message, { startMs: t - silentMs, endMs: t }, silentMs / 2);
 }

@@ -28,11 +28,8 @@ export function stepsOf(
   durationMs = run.events.at(-1)?.t ?? 0,
 ): Step[] {
   const steps: Step[] = [];
-  const update = (name: string, change: Partial<Step>, id?: string): void => {
-    const isOpen = (one: Step): boolean => one.name === name && one.outcome === 'running';
-    const own = steps.findLastIndex((one) => isOpen(one) && one.id === id);
-    // In older journals, ends have no id.
-    const index = own === -1 ? steps.findLastIndex(isOpen) : own;
+  const update = (isMeant: (step: Step) => boolean, change: Partial<Step>): void => {
+    const index = steps.findLastIndex((one) => one.outcome === 'running' && isMeant(one));
     const open = steps[index];
     if (open !== undefined) steps[index] = { ...open, ...change };
   };
@@ -42,10 +39,10 @@ export function stepsOf(
       steps.push({ ...about, name, startMs, endMs: durationMs, outcome: 'running' });
     } else if (event.type === 'step.ended') {
       const { type: _, id, step: name, t: endMs, ...end } = event;
-      update(name, { endMs, ...end }, id);
+      update((one) => one.name === name && one.id === id, { endMs, ...end });
     }
     for (const { action, reason } of observed({ events: [event] }, 'skipped'))
-      update(action, { skipped: reason });
+      update((one) => one.name === action, { skipped: reason });
   }
   return steps;
 }

@@ -49,7 +49,7 @@ export function recordAdmin(
         const startedMs = nowMs();
         await defragment(deadlineMs).catch((error: unknown) => {
           const failed = { startedMs, durationMs: nowMs() - startedMs, error: messageOf(error) };
-          observe('defragmented', failed, member);
+          observe('defragmented', { ...failed, isTimeout: isTimeout(error) }, member);
           throw error;
         });
         const times = { startedMs, durationMs: nowMs() - startedMs };
@@ -92,6 +92,11 @@ async function sizeOf({ admin, state }: Member, name: string): Promise<Record<st
   const status = state === 'running' && (await admin.status(patientMs).catch(() => undefined));
   return status ? { [name]: status.dbSizeBytes } : {};
 }
+
+const deadlineExceeded = 4;
+
+const isTimeout = (error: unknown): boolean =>
+  error instanceof EtcdError && (error.kind === 'deadline' || error.code === deadlineExceeded);
 
 /** After any other error, such as a timeout, the transfer may have begun. */
 const wasRefused = (error: unknown): boolean =>

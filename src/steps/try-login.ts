@@ -48,7 +48,7 @@ export async function tryLogin(
   const { members } = cluster;
   const issuer = random.sample(members, 1).at(0) ?? (await cluster.leader());
   const { token, refused } = await tokenFor(issuer, session);
-  if (token === undefined) return observe('login', { after, refused }, issuer);
+  if (token === undefined) return observe('login', { after, refused, silentMs: 0 }, issuer);
   // At once, and before the old token, which may hang until the new one has expired.
   const refusals = await Promise.all(
     members.map((member) => refusalOf(member, token, refusedAfterMs)),
@@ -56,7 +56,7 @@ export async function tryLogin(
   for (const [index, member] of members.entries()) {
     const fresh = refusals[index];
     const kept = (await refusalOf(member, session.token)) === undefined;
-    observe('login', { after, kept, ...(fresh !== undefined && { refused: fresh }) }, member);
+    observe('login', { after, kept, ...fresh }, member);
   }
 }
 
@@ -71,26 +71,36 @@ const tokenFor = ({ name, client }: Member, user: Credentials): Promise<Token> =
     return refusedBy(end) ? { refused: end.message } : undefined;
   });
 
+interface Refusal {
+  readonly refused: string;
+  /** For how long the member did not answer; 0 if it refused with an error. */
+  readonly silentMs: number;
+}
+
 /** Why a member does not accept a token; undefined if it does. */
 async function refusalOf(
   { name, client }: Member,
   token: string,
   waitMs = deadlineMs,
-): Promise<string | undefined> {
+): Promise<Refusal | undefined> {
   const { path, framed } = encodeRequest({ kind: 'range', key });
   const metadata = ['token', token];
-  const { refused } = await answerOf(`${name} to answer a request with a token`, async () => {
-    const end = await call(client.connection, path, framed, { deadlineMs: waitMs, metadata });
-    if (end.kind === 'answer') return {};
-    // After a restore, a member does not answer requests with an old token (etcd issue 11377).
-    if (end.failure.kind === 'deadline') return { refused: end.failure.message };
-    return refusedBy(end.failure) ? { refused: end.failure.message } : undefined;
-  });
-  return refused;
+  const { refusal } = await answerOf<{ refusal?: Refusal }>(
+    `${name} to answer a request with a token`,
+    async () => {
+      const end = await call(client.connection, path, framed, { deadlineMs: waitMs, metadata });
+      if (end.kind === 'answer') return {};
+      const refused = end.failure.message;
+      // After a restore, a member does not answer requests with an old token (etcd issue 11377).
+      if (end.failure.kind === 'deadline') return { refusal: { refused, silentMs: waitMs } };
+      return refusedBy(end.failure) ? { refusal: { refused, silentMs: 0 } } : undefined;
+    },
+  );
+  return refusal;
 }
 
 /** Repeats what failed for another reason than the user, such as a leader change. */
-const answerOf = <T extends { readonly refused?: string }>(
+const answerOf = <T extends object>(
   subject: string,
   ask: () => Promise<T | undefined>,
 ): Promise<T> => eventually({ subject, withinMs, code: exitCode.inconclusive }, ask);

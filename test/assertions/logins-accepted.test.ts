@@ -56,3 +56,17 @@ test('is inconclusive if an observation that may be a refusal cannot be read', (
     summary: 'Left out 1 `login` observation with missing or wrong fields',
   });
 });
+
+test.for([
+  [{ refused: 'it kept silent', silentMs: 2000 }, 'inconclusive'],
+  [{ refused: 'no answer within 2000 ms', silentMs: 0 }, 'violated'],
+] as const)('the wording of %j does not decide after a stall', ([refusal, status]) => {
+  const data = { after: 'a restart', ...refusal };
+  const run = runOf({
+    events: [
+      { type: 'stall', t: 9000, where: 'drill', lastedMs: 2500 },
+      { type: 'observation', t: 9001, name: 'login', member: 'm1', data },
+    ],
+  });
+  expect(excuse(run, loginsAccepted().judge(run)).status).toBe(status);
+});

@@ -122,7 +122,7 @@ test('records a defragmentation that fails, which may go on', async () => {
   );
   await expect(m1.admin.defragment()).rejects.toThrow('no answer');
   expect(recorded).toEqual([
-    ['defragmented', { startedMs: 0, durationMs: 0, error: 'no answer' }, m1],
+    ['defragmented', { startedMs: 0, durationMs: 0, error: 'no answer', isTimeout: false }, m1],
   ]);
 });
 

@@ -11,18 +11,31 @@ export function migrated(events: readonly JournalEvent[]): JournalEvent[] {
     .flatMap((event) => (event.type === 'cluster.started' ? event.members : []))
     .map(({ name }) => name);
   const roles = storedRoles(events.filter((event) => event.type === 'step.started'));
-  return events.map((event) => {
+  return withStepIds(events).map((event) => {
     const kind = roles.get(event);
     if (event.type === 'step.started' && kind) return { role: { kind }, ...event };
     if (event.type === 'verdict') return { ...event, verdict: migratedVerdict(event.verdict) };
-    if (event.type === 'observation' && event.name === 'power-cut') return withExit(event);
-    if (event.type === 'observation' && event.name === rehearsalObservation)
-      return withTimeout(event);
+    if (event.type === 'observation') return observations.get(event.name)?.(event) ?? event;
     return event.type === 'fault.injecting' ? withFlaps(withTraits(event), members) : event;
   });
 }
 
 type Started = JournalEventOf<'step.started'>;
+
+/** For journals in which the end of a step has only its title. */
+function withStepIds(events: readonly JournalEvent[]): JournalEvent[] {
+  const open: Started[] = [];
+  return events.map((event) => {
+    if (event.type === 'step.started') open.push(event);
+    if (event.type !== 'step.ended') return event;
+    const named = open.filter(({ step }) => step === event.step);
+    const start = named.findLast(({ id }) => id === event.id) ?? named.at(-1);
+    if (start === undefined) return event;
+    open.splice(open.indexOf(start), 1);
+    return start.id === undefined ? event : { ...event, id: start.id };
+  });
+}
+
 type StoredRole = 'steady' | 'added' | 'wait' | 'pace';
 
 /** For journals in which only their titles tell drill's own steps from those of the scenario. */
@@ -56,18 +69,42 @@ function addedAmong(steps: readonly Started[]): (Started | undefined)[] {
   ];
 }
 
-function withExit(event: JournalEventOf<'observation'>): JournalEventOf<'observation'> {
+type Observation = JournalEventOf<'observation'>;
+
+/** Each adds a code that earlier releases gave only in their words. */
+const observations = new Map<string, (event: Observation) => Observation>([
+  ['power-cut', withExit],
+  [rehearsalObservation, withWriteTimeout],
+  ['login', withSilence],
+  ['defragmented', withTimeout],
+]);
+
+function withExit(event: Observation): Observation {
   const { failure } = event.data;
   if (typeof failure !== 'string') return event;
   return { ...event, data: { hasExited: failure.includes(' exited: '), ...event.data } };
 }
 
-function withTimeout(event: JournalEventOf<'observation'>): JournalEventOf<'observation'> {
+function withWriteTimeout(event: Observation): Observation {
   const { restored } = event.data as { restored?: { write: Record<string, string> } };
   const reason = restored?.write['reason'];
   if (restored === undefined || reason === undefined) return event;
   const write = { isTimeout: reason.startsWith('Timed out'), ...restored.write };
   return { ...event, data: { ...event.data, restored: { ...restored, write } } };
+}
+
+function withSilence(event: Observation): Observation {
+  const { refused } = event.data;
+  if (typeof refused !== 'string') return event;
+  const silentMs = Number(/^no answer within (\d+) ms/.exec(refused)?.[1] ?? 0);
+  return { ...event, data: { silentMs, ...event.data } };
+}
+
+function withTimeout(event: Observation): Observation {
+  const { error } = event.data;
+  if (typeof error !== 'string') return event;
+  const isTimeout = /no answer within|deadline/i.test(error);
+  return { ...event, data: { isTimeout, ...event.data } };
 }
 
 function withTraits(event: Injecting): Injecting {

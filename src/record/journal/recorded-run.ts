@@ -189,12 +189,16 @@ const schemas = {
   client: z.object({ name: z.string() }),
   /** It has exited during the drill. With `exitCode`, it was not running at the end. */
   'client-ended': z.object({ name: z.string(), exitCode: z.number().optional() }),
+  /** At the end, drill has looked at so many containers, and recorded those that ended. */
+  'clients-inspected': z.object({ count: z.number() }),
   defragmented: z.object({
     startedMs: ms,
     durationMs: ms,
     beforeBytes: z.number().optional(),
     afterBytes: z.number().optional(),
     error: z.string().optional(),
+    /** The error is that its client gave up. */
+    isTimeout: z.boolean().optional(),
   }),
   disarmed: z.object({ beganMs: ms.optional() }),
   'final-state': finalState,
@@ -208,6 +212,8 @@ const schemas = {
   login: z.object({
     after: z.string(),
     refused: z.string().optional(),
+    /** For how long the member did not answer, if that is the refusal. */
+    silentMs: ms.default(0),
     kept: z.boolean().optional(),
   }),
   'old-watch': z.object({

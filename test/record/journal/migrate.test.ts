@@ -42,3 +42,19 @@ test.for([
   const [event] = migrated([{ type: 'observation', t: 0, name: 'rehearsal', data }]);
   expect(event).toMatchObject({ data: { restored: { write: { isTimeout } } } });
 });
+
+test.for([
+  [{ error: 'Defragment on m1 failed: no answer within 50 ms' }, true],
+  [{ error: 'Defragment on m1 failed: permission denied' }, false],
+  [{ error: 'no answer within 50 ms', isTimeout: false }, false],
+] as const)('the stored defragmentation %j timed out: %s', ([data, isTimeout]) => {
+  const event = { type: 'observation', t: 1, name: 'defragmented', data } as const;
+  expect(migrated([event])).toMatchObject([{ data: { isTimeout } }]);
+});
+
+test('the stored end of a step gets the id of its start', () => {
+  const start = { type: 'step.started', t: 1, step: 'Restart' } as const;
+  const end = { type: 'step.ended', t: 2, step: 'Restart', outcome: 'done' } as const;
+  const events = migrated([{ ...start, id: 'outer' }, { ...start, id: 'inner' }, end, end]);
+  expect(events.slice(2)).toMatchObject([{ id: 'inner' }, { id: 'outer' }]);
+});
