@@ -11,7 +11,7 @@ import { tooLate } from './time/late.ts';
 
 const options = z.strictObject({ probe: z.string(), maxGap: durationOption.optional() });
 
-/** Measures the longest outage of a probe, and fails if it exceeds `maxGap`. */
+/** Measures the longest outage of a probe, and fails if it exceeds `maxGap`. Without that, it neither fails nor passes. */
 export const probeAvailable = defineCheck(
   'probe-available',
   'The application stays available',
@@ -25,7 +25,7 @@ function judge(run: RecordedRun, { probe, maxGap }: z.output<typeof options>): F
   const outages = probeOutages(log);
   const longest = longestOf(outages);
   const limitMs = maxGap ?? Infinity;
-  const limit = maxGap === undefined ? '' : ` (limit ${formatDuration(maxGap)})`;
+  const limit = maxGap === undefined ? ' (no limit)' : ` (limit ${formatDuration(maxGap)})`;
   const say = (outage: ProbeOutage): string =>
     `${probe}: ${outage.error === undefined ? 'no answer' : 'down'} for ${outage.isOpen ? 'at least ' : ''}${formatDuration(lengthOf(outage))}${limit}, from ${afterWhat(run, outage.startMs)}`;
   const violations = outages
@@ -45,10 +45,11 @@ function judge(run: RecordedRun, { probe, maxGap }: z.output<typeof options>): F
     'ms',
     maxGap,
   );
+  const summary = longest ? say(longest) : `${probe}: never down`;
   return {
     violations,
     gaps: [blind && `${probe}: drill could not ask for ${formatDuration(lengthOf(blind))}${limit}`],
-    held: longest ? say(longest) : `${probe}: never down`,
+    ...(maxGap === undefined ? { skipped: summary } : { held: summary }),
     counts: {
       attempts: log.answers.length,
       successes: log.answers.filter(succeeded).length,

@@ -44,8 +44,9 @@ function judge(run: RecordedRun, { within: limitMs }: z.output<typeof withinOpti
   if (!writes.some(({ acknowledged }) => acknowledged))
     return { gaps: ['No write was acknowledged in the whole run'] };
   const clock = mustServe(run);
-  const since = { startMs: firstMs, endMs: Infinity, mayBeIdle: true };
-  const own = writeGaps(run, faults.map(spanOf), writes);
+  const since = { startMs: firstMs, endMs: Infinity, mayBeIdle: true, causeMs: firstMs };
+  const spans = faults.map((fault) => ({ ...spanOf(fault), causeMs: firstMs }));
+  const own = writeGaps(run, spans, writes);
   const all = [...own, ...writeGaps(run, [since], writes)];
   // Without faults, the limit is for the members that the scenario itself took down or removed.
   const outage = (faults.length > 0 ? own : all).find((gap) => gap.outage)?.outage;
@@ -70,7 +71,7 @@ function judge(run: RecordedRun, { within: limitMs }: z.output<typeof withinOpti
     counts: { faults: faults.length },
     measurements: worst([
       ...(outage || unseen.length > 0 ? [] : measure(faults, pauses, limitMs)),
-      ...endpointTimes(run, faults, writes),
+      ...endpointTimes(run, faults, writes, firstMs),
     ]),
     held: summarize(faults, pauses, limitMs),
   };

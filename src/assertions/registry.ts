@@ -18,6 +18,7 @@ import { probeExclusive } from './probe-exclusive.ts';
 import { probesBack } from './probes-back.ts';
 import { rehearsalAssertions } from './rehearsal-checks.ts';
 import * as scenarioChecks from './scenario-checks.ts';
+import { servicesRunning } from './services-running.ts';
 import { gapWithin } from './write-gap-within.ts';
 
 /** What every run is judged by, whatever its drill asserts: etcd's promises to any client. */
@@ -43,6 +44,7 @@ export const probeChecks: readonly Check[] = [
   probeExclusive,
   probeDurable,
   probeCurrent,
+  servicesRunning,
 ];
 
 /** The checks that drills choose from. */

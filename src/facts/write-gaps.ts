@@ -31,6 +31,8 @@ export interface Watched extends Span {
   readonly mayBeIdle?: boolean;
   /** The part of a pause before this time does not count. */
   readonly earliestMs?: number;
+  /** When the first fault began. If writes had stalled a second before, the pause counts only from here. */
+  readonly causeMs?: number;
 }
 
 /** The load of a steady cluster has acknowledged writes in every second. */
@@ -70,14 +72,29 @@ export function writeGaps(
   });
 }
 
-/** The longest pause in acknowledged writes of the whole run; null without load. `isCutShort`: it had no end. */
-export function longestWriteGap(run: RecordedRun): (Span & { isCutShort?: true }) | null {
+/** The longest pause in acknowledged writes of the whole run, or from `causeMs` on; null without load. `isCutShort`: it had no end. */
+export function longestWriteGap(
+  run: RecordedRun,
+  causeMs = 0,
+): (Span & { isCutShort?: true }) | null {
   const [started] = eventsOf(run, 'load.started');
   if (started === undefined) return null;
-  const loaded = { startMs: started.t, endMs: Infinity, mayBeIdle: true, earliestMs: started.t };
+  const loaded = {
+    startMs: Math.max(started.t, causeMs),
+    endMs: Infinity,
+    mayBeIdle: true,
+    earliestMs: started.t,
+    causeMs,
+  };
   const { longest, outage } = writeGaps(run, [loaded])[0] ?? {};
   if (longest === undefined) return null;
   return outage && longest.endMs > outage.startMs ? { ...longest, isCutShort: true } : longest;
+}
+
+/** The longest pause of the run, as far as it lies before `causeMs`; undefined if that part is too short for a stall. */
+export function stallBefore(longest: Span | null, causeMs: number): Span | undefined {
+  const part = longest && { startMs: longest.startMs, endMs: Math.min(longest.endMs, causeMs) };
+  return part && lengthOf(part) >= steadyMs ? part : undefined;
 }
 
 interface Pause extends Span {
@@ -134,7 +151,9 @@ function waitIn(run: RecordedRun, pause: Pause, span: Watched, isRare: boolean):
     // drill holds the clients back while a cluster is replaced, which is an outage.
     !run.history.epochStarts?.some(({ startedMs }) => contains(pause, startedMs));
   const waitedMs = isRare || wasIdle ? askedMs : startMs;
-  return { startMs: Math.max(startMs, waitedMs, span.earliestMs ?? startMs), endMs };
+  const beganMs = Math.max(startMs, waitedMs, span.earliestMs ?? startMs);
+  const { causeMs = beganMs } = span;
+  return { startMs: causeMs - beganMs >= steadyMs ? causeMs : beganMs, endMs };
 }
 
 function outageAfter(run: RecordedRun, last: Pause | undefined, isRare: boolean) {

@@ -5,6 +5,12 @@ export function migratedVerdict(verdict: Verdict): Verdict {
   const measurements = verdict.measurements.map((each) =>
     migratedMeasurement(each, verdict.summary),
   );
+  // Earlier releases passed a probe without a limit, however long it was down.
+  const hasNoLimit = measurements.some(
+    ({ name, bound }) => name.startsWith('probe.outage.') && bound === undefined,
+  );
+  if (verdict.status === 'held' && hasNoLimit)
+    return { ...verdict, measurements, status: 'not-exercised' };
   if (verdict.status !== 'violated') return { ...verdict, measurements };
   return { ...verdict, measurements, violations: verdict.violations.map(migratedViolation) };
 }

@@ -2,6 +2,7 @@ import { controlPassed, controlStrayed } from '../record/control.ts';
 import type { JournalEventOf } from '../record/journal/events.ts';
 import type { Verdict } from '../record/verdict.ts';
 import type { RunOutcome } from './model/outcome.ts';
+import { isOnlyMeasured } from './model/probes.ts';
 
 /** How outcomes are shown, never by colour alone. `tone` is a CSS class. */
 export interface Look {
@@ -37,6 +38,11 @@ export const runLook = (
   { control }: Pick<JournalEventOf<'run.started'>, 'control'>,
 ): Look =>
   control !== undefined && outcome.kind === 'violated' ? failedAsExpected : lookOfOutcome(outcome);
+
+export const lookOfVerdict = (verdict: Verdict): Look =>
+  isOnlyMeasured(verdict)
+    ? { ...verdictLook['not-exercised'], word: 'measured' }
+    : verdictLook[verdict.status];
 
 export const verdictLook: Record<Verdict['status'], Look> = {
   held: { word: 'passed', mark: '✓', tone: 'good' },

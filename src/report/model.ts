@@ -6,7 +6,7 @@ import { DrillError } from '../lib/errors.ts';
 import { eventsOf, type RecordedRun, observed } from '../record/journal/recorded-run.ts';
 import { rehearsalOf } from '../record/rehearsal.ts';
 import { runLook } from './looks.ts';
-import { activityOf } from './model/activity.ts';
+import { activityOf, activitySinceFault } from './model/activity.ts';
 import { alertLanes } from './model/alerts.ts';
 import { sortedChecks } from './model/checks.ts';
 import { headlineOf } from './model/headline.ts';
@@ -17,6 +17,7 @@ import { applicationOf, outagesOf } from './model/outages.ts';
 import { outcomeOf } from './model/outcome.ts';
 import { probeLanes } from './model/probes.ts';
 import { proofsOf } from './model/proof.ts';
+import { asUntested, testedNothing } from './model/untested.ts';
 
 /**
  * Everything that reports show, derived once from a recorded run. All times are milliseconds since the start of
@@ -47,7 +48,8 @@ function modelOf(run: RecordedRun) {
   const outcome = outcomeOf(run);
   const verdicts = eventsOf(run, 'verdict').map((event) => event.verdict);
   const general = header.assertions.filter((assertion) => assertion.general);
-  const checks = sortedChecks(verdicts, new Set(general.map(({ name }) => name)));
+  const shownVerdicts = testedNothing(run, outcome) ? verdicts.map(asUntested) : verdicts;
+  const checks = sortedChecks(shownVerdicts, new Set(general.map(({ name }) => name)));
   const steps = stepsOf(run, durationMs);
   const faults = faultsOf(run).map((fault) => ({
     ...fault,
@@ -56,15 +58,25 @@ function modelOf(run: RecordedRun) {
   }));
   const backup = rehearsalOf(run);
   const application = applicationOf(run);
+  const sinceFault = activitySinceFault(run, activity);
   return {
     header,
     outcome,
     look: runLook(outcome, header),
     /** What the drill did, what happened and the result, in a few sentences. */
-    headline: headlineOf({ run, outcome, checks, faults, steps, durationMs, backup, activity }),
+    headline: headlineOf({
+      run,
+      outcome,
+      checks,
+      faults,
+      steps,
+      durationMs,
+      backup,
+      activity: sinceFault,
+    }),
     keyFigures: keyFigures(
-      verdicts,
-      backup === null && !header.isRepair && !activity.isIncomplete ? activity : null,
+      shownVerdicts,
+      backup === null && !header.isRepair && !activity.isIncomplete ? sinceFault : null,
       faults,
     ),
     durationMs,
@@ -78,7 +90,10 @@ function modelOf(run: RecordedRun) {
     /** What a rehearsal found out about the backup; null for drills. */
     backup,
     leadership: leadershipOf(run, durationMs),
+    /** As the checks gave them, for programs. */
     verdicts,
+    /** For people: without passes if the run tested nothing. */
+    shownVerdicts,
     checks,
     /** The diagrams of violations; never empty for a failed drill with load, which a rehearsal does not have. */
     proofs: backup === null && !header.isRepair ? proofsOf(run, checks.open, steps, outcome) : [],

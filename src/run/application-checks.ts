@@ -5,9 +5,10 @@ import { probeCurrent } from '../assertions/probe-current.ts';
 import { probeDurable } from '../assertions/probe-durable.ts';
 import { probeExclusive } from '../assertions/probe-exclusive.ts';
 import { probesBack } from '../assertions/probes-back.ts';
+import { servicesRunning } from '../assertions/services-running.ts';
 
 /** A check for each expectation of an application. */
-export function applicationChecks({ probes }: Application): Assertion[] {
+export function applicationChecks({ probes, compose }: Application): Assertion[] {
   const own = probes.flatMap(({ name: probe, maxGapMs: maxGap, atMostOne, readBack, shows }) => {
     const expected = [
       ...(atMostOne ? [probeExclusive({ probe })] : []),
@@ -19,5 +20,5 @@ export function applicationChecks({ probes }: Application): Assertion[] {
     return isMeasured ? [probeAvailable({ probe, maxGap }), ...expected] : expected;
   });
   const within = Object.fromEntries(probes.map(({ name, backWithinMs }) => [name, backWithinMs]));
-  return [...own, probesBack({ within })];
+  return [...own, probesBack({ within }), ...(compose === undefined ? [] : [servicesRunning()])];
 }

@@ -11,6 +11,7 @@ import { fromScenario, ScenarioError } from './scenario-error.ts';
 import { startClients } from './clients.ts';
 import { createStage } from './create-stage.ts';
 import type { TimelineEnd } from './outcome.ts';
+import type { Stage } from './stage.ts';
 import { awaitSteadyState } from './steady-state.ts';
 import { startPowerCuts, type PowerCuts } from './power-cuts.ts';
 import type { LoadCounts } from '../load/load.ts';
@@ -51,10 +52,7 @@ export async function performTimeline(context: TimelineContext): Promise<Timelin
   // A writer that the scenario has not stopped goes on during the final read.
   using recording = new DisposableStack();
   try {
-    if (application)
-      await stage.step(withRole('added', 'Wait until every probe succeeds'), () =>
-        application.ready(),
-      );
+    await awaitProbes(stage, context);
     await stage.step(withRole('steady', 'Wait for a steady state'), () =>
       allSettled([
         awaitSteadyState(cluster, {
@@ -67,6 +65,7 @@ export async function performTimeline(context: TimelineContext): Promise<Timelin
         cell.powerCuts === undefined ? undefined : cluster.revival?.(), // takes seconds the first time
       ]),
     );
+    await application?.begin();
     if (cell.powerCuts !== undefined) cuts = await startPowerCuts(stage, cell.powerCuts);
     const into = { nowMs: recorder.nowMs, sink: recorder.history };
     recording.use(recordDirectWrites(cluster, into, hasOthers));
@@ -117,6 +116,14 @@ export async function performTimeline(context: TimelineContext): Promise<Timelin
     else warn(messageOf(error));
   }
   return end;
+}
+
+async function awaitProbes(
+  { step }: Pick<Stage, 'step'>,
+  { application }: TimelineContext,
+): Promise<void> {
+  if (application)
+    await step(withRole('added', 'Wait until every probe succeeds'), () => application.ready());
 }
 
 function loadOf(context: TimelineContext) {

@@ -27,6 +27,8 @@ export interface WatchedApplication {
   /** Waits until every probe succeeds; otherwise the run is inconclusive. */
   ready(): Promise<void>;
   isReady(): boolean;
+  /** The scenario begins: every service that runs now must run at the end. */
+  begin(): Promise<void>;
   /** Waits until every probe succeeds again or is late, stops them, and reads back what they wrote. */
   finish(): Promise<void>;
   /** Runs `body` while the application cannot write to etcd. Its services go on running. */
@@ -49,7 +51,7 @@ export async function watchApplication(
   const { nowMs, write } = recorder;
   const hosts = application.probes.flatMap(({ host }) => host ?? []);
   const recordRestarts = await watchControlPlane(hosts, recorder);
-  const recordExits = await watchServices(clients, recorder);
+  const services = await watchServices(clients, recorder);
   const gate = openGate();
   const endpoints = await Promise.all(
     cluster.voters().map(async ({ clientAddress, hasTls }) => {
@@ -68,6 +70,8 @@ export async function watchApplication(
     }),
   );
   let isReady = false;
+  let begun: Promise<void> | undefined;
+  const begin = () => (begun ??= services.forgetJobs());
   return {
     clients,
     client: (name) => chooseClient(name, clients, probes.all),
@@ -76,7 +80,9 @@ export async function watchApplication(
       isReady = true;
     },
     isReady: () => isReady,
+    begin,
     async finish() {
+      await begin(); // if the cluster never became steady
       await sleep(application.settleMs, signal);
       const sinceMs = nowMs();
       while (!signal.aborted && probes.all.some((each) => isAwaited(each, sinceMs, nowMs())))
@@ -84,7 +90,8 @@ export async function watchApplication(
       signal.throwIfAborted();
       for (const each of probes.all) each.stop();
       await allSettled(probes.all.map((each) => each.readBack(signal)));
-      await allSettled([recordRestarts(), recordExits()]);
+      const backWithinMs = Math.max(...application.probes.map((probe) => probe.backWithinMs));
+      await allSettled([recordRestarts(), services.recordExits(backWithinMs, signal)]);
     },
     async whileShutOut(body) {
       const members = clients.length === 0 ? [] : [...cluster.members];

@@ -38,7 +38,7 @@ export default scenario(
     short: { hold: '5s' },
     control: {
       set: { outage: 'total' },
-      violates: ['probes-back', 'probe-available'],
+      violates: ['probes-back', 'probe-available', 'services-running'],
       because: 'an application that needs etcd does not come back without it',
     },
     assertions: ({ hold }) => [...sound(), exercised({ writesDuringFault: 0, faultLasted: hold })],

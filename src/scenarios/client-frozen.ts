@@ -29,7 +29,7 @@ export default scenario(
     short: { hold: '5s' },
     control: {
       set: { outage: 'total' },
-      violates: ['probes-back', 'probe-available'],
+      violates: ['probes-back', 'probe-available', 'services-running'],
       because: 'an application that stays frozen does not come back',
     },
     assertions: ({ hold }) => [...sound(), exercised({ writesDuringFault: 0, faultLasted: hold })],

@@ -28,12 +28,13 @@ const cellsOf = async (...words: string[]) => (await settleRun(flagsOf(...words)
 test('each expectation of an application becomes a check', async () => {
   const [only] = await cellsOf('kill', '--app', patroni, '--probe', 'true', '--probe-gap', '1s');
   expect(only?.id).toMatch(/^kill app=patroni members=3/);
-  expect(only && assertionsOf(only.cell).slice(0, 5)).toMatchObject([
+  expect(only && assertionsOf(only.cell).slice(0, 6)).toMatchObject([
     { name: 'probe-available', options: { probe: 'writable', maxGap: 5000 } },
     { name: 'probe-durable', options: { probe: 'writable' } },
     { name: 'probe-exclusive', options: { probe: 'primary' } },
     { name: 'probe-available', options: { probe: 'probe', maxGap: 1000 } },
     { name: 'probes-back', options: { within: { writable: 45_000, primary: 30_000 } } },
+    { name: 'services-running' },
   ]);
 });
 

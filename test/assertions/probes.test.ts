@@ -55,6 +55,15 @@ describe('probe-available', () => {
     );
   });
 
+  test('only measures a probe without `maxGap`', () => {
+    const run = probedRun(attempts('a', downBetween(12_000, 17_000)));
+    expect(probeAvailable({ probe }).judge(run)).toMatchObject({
+      status: 'not-exercised',
+      summary: 'db: down for 5.01 s (no limit), from 2.05 s after the start of “cut m1 off”',
+      measurements: [{ name: 'probe.outage.db', value: 5010 }],
+    });
+  });
+
   test('measures a single failed attempt', () => {
     expect(judge(attempts('a', downBetween(12_000, 12_200)))).toMatchObject({
       status: 'held',

@@ -110,7 +110,7 @@ test('replicas of any user get the certificates, and no record has the command o
     expect(started.read(name)).not.toContain('hunter2');
 });
 
-test('services log in with `--auth`, and the headline names those that exited', async () => {
+test('services log in with `--auth`, and one that stays down fails the run', async () => {
   const image = await prepareServices();
   const login = `
     use IO::Socket::INET;
@@ -129,16 +129,21 @@ test('services log in with `--auth`, and the headline names those that exited', 
       command: ['sleep', '600'],
       depends_on: { job: { condition: 'service_completed_successfully' } },
     },
+    // A job that is done before the drill begins.
+    setup: { image, command: ['sh', '-c', 'until [ -e /tmp/asked ]; do sleep 0.1; done'] },
     once: quitter,
     again: { ...quitter, restart: 'always' },
   };
   written(folder.path, JSON.stringify({ services }), 'login-stack.yaml');
-  const probes = { login: { in: 'web', run: `perl -e ${quoted(login)}`, every: '1s' } };
+  const probes = {
+    login: { in: 'web', run: `perl -e ${quoted(login)}`, every: '1s' },
+    asked: { in: ['setup', 'web'], run: 'touch /tmp/asked' },
+  };
   const source = `
     import { scenario } from 'etcd-drill';
     const application = ${JSON.stringify({ compose: 'login-stack.yaml', probes })};
     export default scenario({ summary: 'Quit.', application, assertions: [] }, async (stage) => {
-      for (const client of stage.application.clients) {
+      for (const client of stage.application.clients.filter(({ name }) => name !== 'setup')) {
         await using shell = await client.openShell('own');
         await shell.run('(sleep 1; touch /tmp/quit) >/dev/null 2>&1 &');
       }
@@ -146,6 +151,25 @@ test('services log in with `--auth`, and the headline names those that exited', 
     });`;
   const file = written(folder.path, source, 'quit.ts');
   await using run = await startRun([file, '--members', '1', '--auth']);
-  await expectPass(run);
-  expect(run.json().headline).toContain('again restarted; once exited with 7 and stayed down.');
+  const { stdout } = await run.ended;
+  expect(failedChecks(run.json()), endingWithReasons(stdout)).toEqual(['services-running']);
+  expect(run.json().headline).toMatch(/^once exited with 7 and stayed down\. .*again restarted\./);
+  expect(await onEngine(run.name)).toEqual([]);
+});
+
+test('no service starts on an external volume', async () => {
+  const web = {
+    image: await prepareServices(),
+    command: ['sleep', '600'],
+    volumes: ['data:/data'],
+  };
+  const volumes = { data: { external: true, name: 'drill-test-real-data' } };
+  written(folder.path, JSON.stringify({ services: { web }, volumes }), 'real-stack.yaml');
+  const application = { compose: 'real-stack.yaml', probes: { up: { in: 'web', run: 'true' } } };
+  const file = written(folder.path, JSON.stringify(application), 'real.yaml');
+  await using run = await startRun(['steady-state', '--short', '--members', '1', '--app', file]);
+  const { exitCode, stdout, stderr } = await run.ended;
+  expect(stdout + stderr).toContain('[drill-test-real-data]');
+  expect(exitCode).toBe(3);
+  expect(await onEngine(run.name)).toEqual([]);
 });

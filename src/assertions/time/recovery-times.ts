@@ -52,9 +52,10 @@ export function endpointTimes(
   run: RecordedRun,
   faults: readonly Fault[],
   writes: readonly Write[],
+  causeMs: number,
 ): Measurement[] {
   // Clients may use other members for a while.
-  const spans = faults.map((fault) => ({ ...spanOf(fault), mayBeIdle: true }));
+  const spans = faults.map((fault) => ({ ...spanOf(fault), mayBeIdle: true, causeMs }));
   const byMember = [...Map.groupBy(writes, ({ member }) => member)];
   return byMember
     .toSorted(([one], [other]) => one.localeCompare(other))

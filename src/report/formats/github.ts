@@ -1,6 +1,6 @@
 import { appendFile, readFile, writeFile } from 'node:fs/promises';
 import { quantity, visible } from '../../lib/format.ts';
-import { verdictLook } from '../looks.ts';
+import { lookOfVerdict } from '../looks.ts';
 import { reportModel, type ReportModel } from '../model.ts';
 import { violationLines } from '../model/checks.ts';
 import { furtherReasons, isExplained } from '../model/outcome.ts';
@@ -66,10 +66,10 @@ const escapedProperty = (text: string): string =>
 
 /** Markdown: the headline, a row per verdict, the key figures, the command. */
 export function stepSummary(model: ReportModel) {
-  const { header, headline, look, verdicts, keyFigures } = model;
-  const rows = verdicts.map(
-    ({ status, title, summary }) =>
-      `| ${verdictLook[status].word} | ${plain(title)} | ${plain(summary)} |`,
+  const { header, headline, look, shownVerdicts, keyFigures } = model;
+  const rows = shownVerdicts.map(
+    (verdict) =>
+      `| ${lookOfVerdict(verdict).word} | ${plain(verdict.title)} | ${plain(verdict.summary)} |`,
   );
   const figures = keyFigures.map(({ label, value, unit, bound }) => {
     const limit = bound === undefined ? '' : ` (limit ${quantity(bound, unit)})`;

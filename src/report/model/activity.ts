@@ -1,4 +1,7 @@
-import { longestWriteGap } from '../../facts/write-gaps.ts';
+import { faultsOf } from '../../facts/faults.ts';
+import { firstChangeMs } from '../../facts/first-change.ts';
+import type { Span } from '../../facts/span.ts';
+import { longestWriteGap, stallBefore } from '../../facts/write-gaps.ts';
 import { acknowledgedWrite, type Operation } from '../../record/history/operation.ts';
 import type { RecordedRun } from '../../record/journal/recorded-run.ts';
 import { byName } from './leadership.ts';
@@ -50,6 +53,25 @@ export function activityOf(run: RecordedRun, journalEndMs: number) {
     errors: errors.groups(count),
     /** The longest pause in acknowledged writes under load; null without load, or if the history is incomplete. */
     longestWriteGap: isIncomplete ? null : longestWriteGap(run),
+  };
+}
+
+export interface ActivitySinceFault extends Pick<
+  Activity,
+  'longestWriteGap' | 'acknowledgedWrites'
+> {
+  readonly earlierStall?: Span;
+}
+
+/** Only pauses from the first fault on are its effect. A run without faults has all of its pauses. */
+export function activitySinceFault(run: RecordedRun, whole: Activity): ActivitySinceFault {
+  if (faultsOf(run).length === 0 || whole.longestWriteGap === null) return whole;
+  const causeMs = firstChangeMs(run);
+  const earlierStall = stallBefore(whole.longestWriteGap, causeMs);
+  return {
+    acknowledgedWrites: whole.acknowledgedWrites,
+    longestWriteGap: longestWriteGap(run, causeMs),
+    ...(earlierStall && { earlierStall }),
   };
 }
 

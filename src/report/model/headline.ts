@@ -9,12 +9,12 @@ import { listed } from '../../lib/listed.ts';
 import { eventsOf, observed, type RecordedRun } from '../../record/journal/recorded-run.ts';
 import type { Measurement, Verdict } from '../../record/verdict.ts';
 import { amount, count, duration, sentenceCase } from '../../lib/format.ts';
-import type { Activity } from './activity.ts';
+import type { ActivitySinceFault } from './activity.ts';
 import { type Changes, changesOf } from './changes.ts';
 import { type Checks, failuresOf } from './checks.ts';
 import { membershipOf } from './membership.ts';
 import { lostByKill, type RunOutcome } from './outcome.ts';
-import { isAboutApplication } from './probes.ts';
+import { isAboutApplication, isOnlyMeasured } from './probes.ts';
 import { representative } from './key-figures.ts';
 
 const mostPhases = 3;
@@ -23,20 +23,22 @@ export interface HeadlineFacts extends Changes {
   readonly outcome: RunOutcome;
   readonly checks: Checks;
   readonly durationMs: number;
-  readonly activity: Pick<Activity, 'longestWriteGap'>;
+  readonly activity: Omit<ActivitySinceFault, 'acknowledgedWrites'>;
 }
 
 /** What the drill did, what happened, and the result, which comes first if the run did not pass. */
 export function headlineOf(facts: HeadlineFacts): string {
   const { run, outcome } = facts;
+  const { earlierStall } = facts.activity;
   const probes = probesOf(run);
   const effects = consequences(facts);
   const story = [
     restartedParts(run),
-    endedServices(run),
+    endedServices(facts),
     changesOf(facts),
     membershipOf(run),
     effects && probes.length > 0 ? `in etcd, ${effects}` : effects,
+    earlierStall && `before the fault, writes stopped for ${duration(lengthOf(earlierStall))}`,
   ];
   const result = resultOf(facts);
   const sentences =
@@ -60,8 +62,14 @@ function restartedParts(run: RecordedRun): string | undefined {
 }
 
 /** A probe that succeeds in another service does not show these. */
-function endedServices(run: RecordedRun): string | undefined {
-  const told = observed(run, 'client-ended').map(({ name, exitCode }) =>
+function endedServices({ run, checks }: HeadlineFacts): string | undefined {
+  const isJudged = failuresOf(checks.open).some(
+    ({ assertion }) => assertion === 'services-running',
+  );
+  const ended = observed(run, 'client-ended').filter(
+    ({ exitCode }) => exitCode === undefined || !isJudged,
+  );
+  const told = ended.map(({ name, exitCode }) =>
     exitCode === undefined
       ? `${name} restarted`
       : `${name} exited with ${exitCode} and stayed down`,
@@ -74,6 +82,7 @@ const mostOfApplication = 5;
 /** What the checks of the application found, failures first. */
 const ofApplication = ({ checks }: HeadlineFacts): string[] =>
   [...failuresOf(checks.open), ...checks.own]
+    .filter((verdict) => verdict.status !== 'not-exercised' || isOnlyMeasured(verdict))
     .filter(isAboutApplication)
     .slice(0, mostOfApplication)
     .map(({ summary }) => summary);
@@ -149,7 +158,7 @@ function elections(
 
 function electionTime(
   { value, bound = 0, isLowerBound, isUpperBound }: Measurement,
-  longestWriteGap: Activity['longestWriteGap'],
+  longestWriteGap: ActivitySinceFault['longestWriteGap'],
 ): string {
   if (isLowerBound) return `at least ${duration(value)}`;
   // One in time counts from the earliest moment at which it may have begun, which can be before the last write.

@@ -53,7 +53,14 @@ const checks = new Set([
   'probe-durable',
   'probe-exclusive',
   'probes-back',
+  'services-running',
 ]);
 
 /** Whether a verdict is about the application, and not about etcd. */
 export const isAboutApplication = ({ assertion }: Verdict): boolean => checks.has(assertion);
+
+/** Whether a verdict has the outage of a probe, but no limit to compare it with. */
+export const isOnlyMeasured = (verdict: Verdict): boolean =>
+  verdict.status === 'not-exercised' &&
+  isAboutApplication(verdict) &&
+  verdict.measurements.length > 0;

@@ -3,6 +3,7 @@ import { visible } from '../../../lib/format.ts';
 import { verdictLook } from '../../looks.ts';
 import type { ReportModel } from '../../model.ts';
 import { generalText, isRepeated, violationLines } from '../../model/checks.ts';
+import { isOnlyMeasured } from '../../model/probes.ts';
 import { type Layout, toneStyle, hanging, wrapped } from './layout.ts';
 
 /**
@@ -89,7 +90,8 @@ export function verdictLines(
   const { mark, tone } = verdictLook[verdict.status];
   const head = `  ${paint(toneStyle[tone], mark)} `;
   const [title, summary] = [visible(verdict.title), visible(verdict.summary)];
-  if (verdict.status === 'held' && !titled) return hanging(head, summary, columns);
+  if ((verdict.status === 'held' && !titled) || isOnlyMeasured(verdict))
+    return hanging(head, summary, columns);
   if (verdict.status === 'held' || verdict.status === 'not-exercised')
     return hanging(head, `${title}: ${summary}`, columns);
   const violations = verdict.status === 'violated' ? verdict.violations : [];

@@ -1,6 +1,6 @@
 import type { Measurement, Verdict, Violation } from '../../../record/verdict.ts';
 import { cutText, count, quantity } from '../../../lib/format.ts';
-import { verdictLook } from '../../looks.ts';
+import { type Look, lookOfVerdict, verdictLook } from '../../looks.ts';
 import type { ReportModel } from '../../model.ts';
 import {
   evidenceOf,
@@ -53,7 +53,7 @@ function stepRows(open: readonly Verdict[], proofs: readonly Proof[]): Safe[] {
     .filter(({ title }) => !titles.has(title))
     .map(({ title, violation }) =>
       row([
-        pill('violated'),
+        pill(verdictLook.violated),
         html`<h3>${title}</h3>
           <p>${cutText(violation.message, mostCharacters)}</p>`,
       ]),
@@ -63,7 +63,7 @@ function stepRows(open: readonly Verdict[], proofs: readonly Proof[]): Safe[] {
 function guarantees(general: readonly Verdict[]): Safe | null {
   if (general.length === 0) return null;
   const rows = general.map(({ status, title, summary }) => [
-    pill(status),
+    pill(verdictLook[status]),
     title,
     cutText(summary, mostCharacters),
   ]);
@@ -74,13 +74,12 @@ function guarantees(general: readonly Verdict[]): Safe | null {
   </details>`;
 }
 
-function pill(status: Verdict['status']): Safe {
-  const { word, mark, tone } = verdictLook[status];
+function pill({ word, mark, tone }: Look): Safe {
   return html`<span class="verdict ${tone}"><span aria-hidden="true">${mark}</span> ${word}</span>`;
 }
 
 const cellsOf = (verdict: Verdict, proofs: readonly Proof[]): Safe[] => [
-  pill(verdict.status),
+  pill(lookOfVerdict(verdict)),
   html`<h3>${verdict.title}</h3>
     ${isRepeated(verdict) ? null : html`<p>${cutText(verdict.summary, mostCharacters)}</p>`}
     ${measurements(verdict.measurements)}${
