@@ -5,7 +5,7 @@ import { defineCheck, type Findings } from './assertion.ts';
 /** Every service that ran before the fault runs at the end. A probe that succeeds in another service does not show this. */
 export const servicesRunning = defineCheck(
   'services-running',
-  'No service of the application stays down',
+  'Every service of the application runs at the end',
   judge,
 );
 
