@@ -155,8 +155,9 @@ function writesInTime(truth: Simulation): Allowed {
   const times = pausesOf(truth, 5000)
     .filter(({ toMs }) => toMs > sinceMs)
     // A pause that ends before the first fault counts from the stop that may have caused it.
+    // So does one that had lasted a second already.
     .map((pause) =>
-      first && pause.toMs < first.injectingMs
+      (first && pause.toMs < first.injectingMs) || sinceMs - pause.fromMs >= 1000
         ? { ...pause, fromMs: Math.max(pause.fromMs, sinceMs) }
         : pause,
     )
