@@ -1,6 +1,7 @@
 import { globSync, readdirSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { openSnapshot } from '../../../src/backup/snapshot/open-snapshot.ts';
+import { takeFromAny } from '../../../src/backup/take/take-from-any.ts';
 import { flipBit } from '../../../src/faults/disk/bit-flip.ts';
 import { drill } from '../../fixtures/drill.ts';
 import { startPods } from '../../fixtures/docker/pods.ts';
@@ -69,5 +70,16 @@ test(
     for (const file of globSync(`${folder.path}/*.db`).toSorted())
       verified.push((await drill(['backup', 'verify', file])).exitCode);
     expect(verified).toEqual([0, 1]);
+
+    // A database that is too large to be hashed.
+    const large = { folder: folder.path, now: () => new Date(), mostHashedBytes: 1 };
+    const refusals: string[] = [];
+    const clients = [follower, leader].map(({ client }) => client);
+    const { manifest } = await takeFromAny(clients, large, (reason) => refusals.push(reason));
+    expect(refusals).toEqual([expect.stringContaining(`and replace ${follower.name}.`)]);
+    expect(manifest).toMatchObject({
+      member: { name: leader.name },
+      rejectedMembers: [follower.name],
+    });
   },
 );
