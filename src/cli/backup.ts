@@ -47,7 +47,7 @@ export default command({
   },
   notes: [
     'Every backup is a full one: etcd has no incremental backups. If the cluster is lost, so are all writes after the last backup.',
-    'With both `--keep` and `--keep-last`, a backup is removed only if neither keeps it. The new backup, those of other clusters (even with the same id), and files without a manifest are never removed.',
+    'With both `--keep` and `--keep-last`, a backup is removed only if neither keeps it. The new backup, those of other clusters (even with the same id), and files without a manifest are never removed. A cluster that drill restored from a backup in DIR counts as the same one.',
   ],
   exitCodes: {
     0: 'The backup was taken and verified',

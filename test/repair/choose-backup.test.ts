@@ -50,6 +50,14 @@ test.each<[string, Partial<Manifest>, string[]]>([
   );
 });
 
+test('offers no earlier backup that is of another cluster, too', async () => {
+  using folder = temporaryFolder();
+  for (const day of [10, 11]) backup(folder.path, day);
+  await expect(chooseBackup(folder.path, ['b'], { nowMs })).rejects.toThrow(
+    `${nameOf(11)}, is of the cluster a, not of b. Name the file`,
+  );
+});
+
 test('names both backups if the newest one is damaged or truncated', async () => {
   using folder = temporaryFolder();
   backup(folder.path, 10);

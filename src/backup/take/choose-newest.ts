@@ -85,7 +85,7 @@ async function doubtsAbout(
   const lineage = await lineageOf([newest, ...older], clusterId);
   const expected = clusterIds[0] ?? before?.manifest.clusterId ?? clusterId;
   if (![expected, ...clusterIds].some((id) => lineage.includes(id))) {
-    const earlier = newestBackup(older, nowMs, expected) ?? before;
+    const earlier = newestBackup(older, nowMs, expected);
     return [{ code: 'other-cluster', backup: newest, expected, earlier }];
   }
   const isRecent = (each: KeptBackup): boolean =>
