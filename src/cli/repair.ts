@@ -33,7 +33,7 @@ export interface Repair {
   /** What the plan needed. */
   readonly prepared: readonly Prepared[];
   readonly steps: readonly Step[];
-  /** What to do if it ends early. */
+  /** What to do if it ends early, after its step `lock`. */
   readonly ifUnfinished: string;
 }
 
@@ -114,7 +114,8 @@ export async function performRepair(repair: Repair, output: string): Promise<Per
   await reporter.onEnd?.(recordedRun(events, emptyHistory), folder);
   if (end.kind !== 'done') printLine(screen, `✗ ${repair.steps.at(-left)?.title}`);
   for (const reason of outcome.reasons) warnings.write(`drill: ${reason}\n`);
-  if (left > 0) warnings.write(`${repair.ifUnfinished}\n`);
+  const hasBegun = repair.steps.slice(0, -left).some(({ id }) => id === 'lock');
+  if (hasBegun) warnings.write(`${repair.ifUnfinished}\n`);
   say(`Report: ${fromHere(join(folder, reportFiles.html))}`);
   return { exitCode: outcome.exitCode, isComplete: left === 0, tookMs, outageMs };
 }

@@ -9,6 +9,7 @@ import { DrillError } from '../lib/errors.ts';
 import { nameList } from '../lib/listed.ts';
 import type { Host } from '../repair/hosts/host.ts';
 import { openHost } from '../repair/hosts/open-host.ts';
+import { newLock } from '../repair/lock.ts';
 import { findPlace } from '../repair/replace/find-place.ts';
 import { readStanding, type Standing } from '../repair/replace/read-standing.ts';
 import { asideSuffix, replaceSteps } from '../repair/replace/replace-steps.ts';
@@ -19,7 +20,7 @@ import { command } from './command.ts';
 import { loginOf } from './diagnose/login.ts';
 import { flag } from './flag.ts';
 import { performRepair } from './repair.ts';
-import { operatorPaused } from './restore/restore-flags.ts';
+import { breakLock, operatorPaused } from './restore/restore-flags.ts';
 import { print, program, say } from './screen.ts';
 
 const flags = {
@@ -30,6 +31,7 @@ const flags = {
   yes: flag.switch('Perform the plan'),
   script: flag.switch('Print the steps as a shell script instead'),
   'operator-paused': operatorPaused,
+  'break-lock': breakLock,
   output: flag.text('DIR', 'Write the report to a new folder in DIR', { otherwise: 'reports' }),
 } as const;
 
@@ -55,6 +57,7 @@ export default command({
     script,
     output = 'reports',
     'operator-paused': isOperatorPaused,
+    'break-lock': mayBreak,
   }) {
     if (yes && script) throw new DrillError('`--script` changes nothing. Remove it, or `--yes`.');
     const places = await readClusterFile(file, process.env);
@@ -67,7 +70,8 @@ export default command({
     });
     const others = places.filter((each) => each !== place).map(({ target }) => target);
     const standing = await readStanding(host.member, others, file);
-    const steps = await replaceSteps({ place, host, standing, etcdctl: etcdctlFor(file) });
+    const lock = newLock('replace', mayBreak, opened);
+    const steps = await replaceSteps({ place, host, standing, lock, etcdctl: etcdctlFor(file) });
     const plan = planOf(host, standing, others.length);
     const again = `${program()} replace ${quoted(member)} --on ${quoted(file)}${isOperatorPaused ? ' --operator-paused' : ''} --yes`;
     if (script) requireScriptable(file);

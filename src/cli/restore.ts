@@ -10,7 +10,7 @@ export default command({
   examples: {
     'restore backups --on prod.yaml': 'Print the plan for the newest backup in a folder',
     'restore backups --on prod.yaml --yes': 'Restore it, or go on with an interrupted restore',
-    'restore --on prod.yaml --undo': 'Say which writes an undo would drop',
+    'restore --on prod.yaml --undo': 'Show how to undo a restore, and what that drops',
     'restore backup.db --member m1=http://10.0.0.1:2380=/var/lib/etcd --member m2=http://10.0.0.2:2380':
       'Print the plan for two hosts that drill cannot reach; this one runs m1',
   },
@@ -43,7 +43,7 @@ function refuseConflicts(flags: GivenFlags): void {
     );
   const byHand = flags.member.length > 0;
   const other = byHand
-    ? given('on', 'script', 'undo', 'output', 'data-dir', 'unit')
+    ? given('on', 'script', 'undo', 'id', 'abandon', 'output', 'data-dir', 'unit')
     : given('wal-dir', 'endpoints', 'etcdutl', 'etcd', 'token');
   if (other !== undefined)
     throw new DrillError(
@@ -53,6 +53,10 @@ function refuseConflicts(flags: GivenFlags): void {
     );
   if (flags.script && flags.yes)
     throw new DrillError('`--script` prints the steps, and `--yes` performs them. Remove one.');
+  if (flags.id !== undefined && !flags.undo)
+    throw new DrillError('`--id` names the restore to undo. Add `--undo`, or remove it.');
+  if (flags.abandon && flags.undo)
+    throw new DrillError('`--abandon` begins a new restore, and `--undo` ends one. Remove one.');
   if (flags.undo && flags.on === undefined)
     throw new DrillError('`--undo` needs `--on FILE`: the state of a restore is on the hosts.');
 }

@@ -2,10 +2,9 @@ import type { MemberDescription } from '../cluster/external/describe/description
 import { quoted } from '../lib/advice.ts';
 import { refuse } from './shell.ts';
 
-// Lines for the `files` shell of a host. The data folder may be a disk of its own, so only its content moves: to
-// `member.SUFFIX`, and a separate log to `LOG.SUFFIX`.
+// Lines for the `files` shell of a host.
 
-type Folders = Pick<MemberDescription, 'dataFolder' | 'logFolder' | 'owner' | 'runner'>;
+export type Folders = Pick<MemberDescription, 'dataFolder' | 'logFolder' | 'owner' | 'runner'>;
 
 export const hasSeparateLog = ({ dataFolder, logFolder }: Folders): boolean =>
   logFolder !== `${dataFolder}/member/wal`;
@@ -49,47 +48,18 @@ export const ownerOf = ({ owner, dataFolder }: Folders): string =>
 export const enterFolder = (member: Folders): string[] => [
   `cd ${quoted(member.dataFolder)}`,
   'exec 9<. && flock 9',
-  ...(hasSeparateLog(member)
+  ...findLog(member),
+];
+
+/** With a separate log, sets `log` to its folder, and `logs` to the prefix of the logs that etcd does not use. */
+export const findLog = (member: Folders): string[] =>
+  hasSeparateLog(member)
     ? [
-        `log=$(readlink -f ${quoted(member.logFolder)})`,
+        `log=$(readlink -f ${quoted(member.logFolder)} || echo ${quoted(member.logFolder)})`,
         // Beside it if that is the same disk, because a member that joins deletes the folder of its log.
         `if grep -qE " $(echo "$log" | ${asMountPattern}) " /proc/self/mounts; then logs=$log/; else logs=$log.; fi`,
       ]
-    : []),
-];
-
-/** After `enterFolder`: renames the data with one suffix to another. Without a suffix, it is what etcd uses. */
-export function moveData(
-  member: Folders,
-  { from, to }: { readonly from?: string; readonly to?: string },
-): string[] {
-  const [source, target] = [from, to].map((suffix) => (suffix ? `member.${suffix}` : 'member'));
-  const [oldLog, newLog] = [from, to].map((suffix) => (suffix ? `"\${logs}${suffix}"` : '"$log"'));
-  return [
-    // etcd locks its database, however it was started.
-    ...(from
-      ? []
-      : [
-          '[ ! -e member/snap/db ] || flock -w 10 member/snap/db true ||',
-          `  ${refuse(`An etcd still has its data in ${member.dataFolder} open. Stop that process.`)}`,
-        ]),
-    ...(!from && member.runner.kind === 'stateful-pod' ? [takeNotesAlong] : []),
-    `[ ! -e ${source} ] || mv -T ${source} ${target}`,
-    ...(hasSeparateLog(member)
-      ? [
-          `mkdir -p -m 700 ${newLog}`,
-          `for file in ${oldLog}/*; do [ ! -f "$file" ] || mv "$file" ${newLog}; done`,
-          `sync "$log" ${newLog}`,
-          ...(from ? [`[ ! -d ${oldLog} ] || rmdir ${oldLog}`] : []),
-        ]
-      : []),
-    'sync .',
-  ];
-}
-
-/** Bitnami's start script notes the member's id, and its removal. It fails, or deletes the data, if that is another one. */
-const takeNotesAlong =
-  'for note in member_id new_member_envs ../member_removal.log; do [ ! -f $note ] || { mkdir -p member; mv $note member/; }; done';
+    : [];
 
 /** /proc/self/mounts writes a space as `\040`. */
 const asMountPattern = String.raw`sed 's/[^[:alnum:]/ _-]/./g; s/ /.040/g'`;

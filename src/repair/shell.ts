@@ -23,9 +23,14 @@ export interface Shell {
 
 interface Request {
   readonly script: string;
-  /** A file of this machine, as its standard input. */
-  readonly input?: SnapshotSource;
+  readonly input?: Input;
 }
+
+/** The standard input of a script: a backup on this machine, or a stream, which cannot be printed. */
+export type Input = SnapshotSource | Readable;
+
+const streamOf = (input: Input): Readable =>
+  input instanceof Readable ? input : createReadStream(contentPath(input));
 
 /** Root on a host. Without a session, its scripts can only be printed. */
 export function sshShell(host: string, session?: Session): Shell {
@@ -35,10 +40,7 @@ export function sshShell(host: string, session?: Session): Shell {
       if (input === undefined)
         return outputOf(host, await session.run(`set -e; ${script}`, withinMs));
       const child = runOnHost(host, `sh -ec ${quoted(script)}`);
-      return outputOf(
-        host,
-        await endOf(child, createReadStream(contentPath(input)), host, withinMs),
-      );
+      return outputOf(host, await endOf(child, streamOf(input), host, withinMs));
     },
     print: ({ script, input }) =>
       input === undefined
@@ -58,7 +60,7 @@ export function programShell(name: string, words: readonly [string, ...string[]]
       const [flags, source] =
         input === undefined
           ? [['-e'], Readable.from([`{\n${script}\n} </dev/null\n`])]
-          : [['-ec', script], createReadStream(contentPath(input))];
+          : [['-ec', script], streamOf(input)];
       // In a session of its own, so that Ctrl-C does not end it between two renames.
       const child = spawn(program, [...rest, ...flags], { detached: true });
       return outputOf(name, await endOf(child, source, name, withinMs));
@@ -70,7 +72,8 @@ export function programShell(name: string, words: readonly [string, ...string[]]
   };
 }
 
-function withInput(line: string, input: SnapshotSource): string {
+function withInput(line: string, input: Input): string {
+  if (input instanceof Readable) throw new Error('A stream cannot be part of a script');
   const unpack = input.copy?.command;
   return unpack ? `${unpack.map(quoted).join(' ')} | ${line}` : `${line} <${quoted(input.path)}`;
 }

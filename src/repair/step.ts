@@ -1,6 +1,5 @@
-import type { SnapshotSource } from '../backup/packed/snapshot-source.ts';
 import type { Verdict } from '../record/verdict.ts';
-import type { Shell } from './shell.ts';
+import type { Input, Shell } from './shell.ts';
 
 /**
  * One step of a repair. drill performs a list of them, or prints it as a script. A step may be repeated at any time: that
@@ -27,8 +26,7 @@ export interface Step {
 export interface Command {
   readonly shell: Shell;
   readonly script: string;
-  /** A file of this machine, as its standard input. */
-  readonly input?: SnapshotSource;
+  readonly input?: Input;
   /** Default: a minute. */
   readonly withinMs?: number;
 }

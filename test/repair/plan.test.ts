@@ -3,9 +3,8 @@ import type { MemberStatus } from '../../src/etcd/admin-answers.ts';
 import { withFlags } from '../../src/etcd/settings.ts';
 import { assumedSite } from '../../src/repair/restore/assumed-hosts.ts';
 import { planRestore } from '../../src/repair/restore/plan.ts';
-import type { Mark, Plan } from '../../src/repair/restore/state.ts';
+import type { Plan } from '../../src/repair/restore/state.ts';
 import { requireReach, type Site } from '../../src/repair/restore/survey.ts';
-import { undoSteps } from '../../src/repair/restore/undo-steps.ts';
 import { summary } from '../fixtures/rehearsal.ts';
 
 const servers = ['m1', 'm2', 'm3'].map((name) => ({
@@ -31,34 +30,18 @@ const planFor = (found: readonly Site[], changes = {}, version = '3.6.0'): Plan 
     bump: undefined,
     newAddresses: false,
     oldClusterStopped: false,
+    abandon: false,
+    waysOut: () => [],
   });
-
-/** The members, each with these marks of a restore. */
-const after = (plan: Plan, ...marks: Mark[][]): Site[] =>
-  sites.map((site, index) => ({
-    ...site,
-    restores: marks[index] ? [{ plan, marks: marks[index], beganAtMs: 0 }] : [],
-  }));
-
-const placed: Mark[] = ['staged', 'aside', 'placed'];
-const finished: Mark[] = [...placed, 'finished'];
 
 test('the revision starts far beyond that of the running cluster, and of an earlier restore', () => {
   const status = { revision: 9e13 } as MemberStatus;
   const plan = planFor(sites.map((site) => ({ ...site, status })));
   expect(plan.revision).toBe(9e13 + 1e9);
-  expect(planFor(after(plan, finished, finished, finished))).toMatchObject({
+  const restores = [{ plan, marks: ['placed', 'finished'], beganAtMs: 0 }];
+  expect(planFor(sites.map((site) => ({ ...site, restores })))).toMatchObject({
     revision: 9e13 + 2e9,
   });
-});
-
-test('an unfinished restore goes on, and gives way to another file unless it is half in place', () => {
-  const plan = planFor(sites);
-  const other = { sha256: 'other' };
-  expect(planFor(after(plan, finished, finished, placed))).toBe(plan);
-  expect(planFor(after(plan, ['staged'], []), other).id).not.toBe(plan.id);
-  expect(() => planFor(after(plan, placed, placed, ['staged']), other)).toThrow('is unfinished');
-  expect(() => planFor(after(plan, placed, placed))).toThrow('m3 has lost its files');
 });
 
 test('refuses what would not become the cluster of the backup', () => {
@@ -94,18 +77,4 @@ test('the old cluster is the survivor, not a member that leads alone on an empty
     sites.map((site, index) => ({ ...site, status: statuses[index] as MemberStatus })),
   );
   expect(old).toMatchObject({ clusterId: 'old', withLeader: [] });
-});
-
-test('an undo starts only members with old data, and refuses if that was deleted', () => {
-  const plan = planFor(
-    sites.map((site) => ({ ...site, entries: site.name === 'm3' ? ['member'] : [] })),
-  );
-  plan.old.running.push('m2', 'm3');
-  const restored = after(plan, finished, finished, finished);
-  const undo = (found: Site[]) =>
-    undoSteps(plan, surveyOf(found), { file: 'a.yaml', program: 'drill', saveTo: 'x' });
-  expect(() => undo(restored)).toThrow('The old data of m3');
-  const steps = undo(restored.map((site) => ({ ...site, entries: [`member.before-${plan.id}`] })));
-  const hostsIn = (step: string) => steps.find(({ id }) => id === step)?.commands?.length;
-  expect([hostsIn('stop'), hostsIn('start')]).toEqual([3, 1]);
 });

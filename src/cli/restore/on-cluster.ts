@@ -1,6 +1,6 @@
 import { statSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
-import { backupPath } from '../../backup/packed/snapshot-source.ts';
+import { backupPath, standardInput } from '../../backup/packed/snapshot-source.ts';
 import { backupsIfAny } from '../../backup/take/backup-folder.ts';
 import { openBackup } from '../../backup/take/open-backup.ts';
 import { type VerifiedBackup, verifyBackup } from '../../backup/take/verify-backup.ts';
@@ -8,12 +8,20 @@ import { formatDuration } from '../../lib/duration.ts';
 import { DrillError } from '../../lib/errors.ts';
 import { amount } from '../../lib/format.ts';
 import { fromHere } from '../../lib/from-here.ts';
+import { newLock } from '../../repair/lock.ts';
 import { checkHosts } from '../../repair/restore/check-hosts.ts';
 import { type Choice, chooseBackup } from '../../repair/restore/choose-backup.ts';
-import { planRestore, unfinishedIn } from '../../repair/restore/plan.ts';
+import { planRestore } from '../../repair/restore/plan.ts';
+import {
+  clusterIdsOf,
+  isBegun,
+  isForgotten,
+  nameOf,
+  unfinishedIn,
+} from '../../repair/restore/progress.ts';
 import { type Restore, restoreSteps } from '../../repair/restore/restore-steps.ts';
 import { type Plan, suffixes } from '../../repair/restore/state.ts';
-import { clusterIdsOf, marksOf, requireReach, type Survey } from '../../repair/restore/survey.ts';
+import { requireReach, type Survey } from '../../repair/restore/survey.ts';
 import { ageText } from '../backup/backup-lines.ts';
 import { commandLine } from '../command-line.ts';
 import { performRepair, type Prepared, preparing } from '../repair.ts';
@@ -23,10 +31,7 @@ import { readBump } from './read-bump.ts';
 import { type RestoreFlags, restoreFlags } from './restore-flags.ts';
 import { restoreScript, scriptWithoutHosts } from './scripts.ts';
 import { asideText, shortPlan, warningsAbout } from './short-plan.ts';
-import { standardInput } from '../../backup/packed/snapshot-source.ts';
-
-/** An unfinished restore that is older was probably forgotten, and its backup is no longer the one that is meant. */
-const forgottenAfterMs = 86_400_000;
+import { goOnCommand, undoCommand, waysOut } from './ways-out.ts';
 
 /** `restore` without `--member`: restores the whole cluster, or prints the plan or the script. */
 export async function restoreOnCluster(flags: RestoreFlags): Promise<number | void> {
@@ -34,6 +39,8 @@ export async function restoreOnCluster(flags: RestoreFlags): Promise<number | vo
     bump: readBump(flags),
     newAddresses: flags['new-addresses'],
     oldClusterStopped: flags['old-cluster-stopped'],
+    abandon: flags.abandon,
+    waysOut: (plan: Plan, canGoOn: boolean) => waysOut(flags, plan, canGoOn),
   };
   await using opened = new AsyncDisposableStack();
   // Only the backup tells whether drill must know the hosts: with k3s it need not.
@@ -42,7 +49,7 @@ export async function restoreOnCluster(flags: RestoreFlags): Promise<number | vo
     throw error;
   });
   const known = found instanceof DrillError ? undefined : found;
-  const unfinished = known && unfinishedIn(known);
+  const unfinished = known && !flags.abandon ? unfinishedIn(known) : undefined;
   const choice = await choose(flags, known, unfinished);
   const { done, prepare } = preparing(flags.yes ? screen : warnings);
   const verifying = { id: 'verify', title: `Verify ${basename(choice.path)}` };
@@ -63,6 +70,7 @@ export async function restoreOnCluster(flags: RestoreFlags): Promise<number | vo
     backup,
     survey: found,
     version: versions[0] ?? '',
+    lock: newLock('restore', flags['break-lock'], opened),
     access: accessOf(flags, dirname(choice.path)),
   };
   if (flags.script) return print(restoreScript(restore, warningsAbout(restore)));
@@ -91,11 +99,14 @@ async function choose(
   });
   if (!statSync(given, { throwIfNoEntry: false })?.isDirectory()) return fileOf(given);
   if (unfinished === undefined) return chooseBackup(given, survey ? clusterIdsOf(survey) : []);
-  const { backup, startedAt } = unfinished;
+  const { backup } = unfinished;
   const own = (await backupsIfAny(given)).find(({ manifest }) => manifest.sha256 === backup.sha256);
-  if (own && Date.now() - Date.parse(startedAt) < forgottenAfterMs) return fileOf(own.path);
+  if (own && !isForgotten(unfinished)) return fileOf(own.path);
   throw new DrillError(
-    `The restore of ${backup.path} that began at ${startedAt} is unfinished. Name a file instead of the folder: that one to go on, or another one to start anew. Or undo it with \`--undo\`.`,
+    [
+      `Cannot begin another restore, because ${nameOf(unfinished)} is unfinished.`,
+      ...waysOut(flags, unfinished, true),
+    ].join('\n'),
   );
 }
 
@@ -109,8 +120,7 @@ async function perform(
 ): Promise<number> {
   const { plan, backup, survey, version } = restore;
   const notices = warningsAbout(restore);
-  if (survey.sites.some((site) => marksOf(site, plan)))
-    say(`    The restore that began at ${plan.startedAt} goes on.`);
+  if (isBegun(survey, plan)) say(`    The restore that began at ${plan.startedAt} goes on.`);
   say(...notices.map((notice) => `    WARNING: ${notice}`));
   const { exitCode, isComplete, tookMs, outageMs } = await performRepair(
     {
@@ -122,8 +132,12 @@ async function perform(
       notices,
       prepared,
       steps: restoreSteps(restore),
-      ifUnfinished:
-        'The restore is unfinished. Run the same command to go on, or add `--undo` to go back to the old data.',
+      ifUnfinished: [
+        'The restore is unfinished. To go on:',
+        `  ${goOnCommand(flags, plan)}`,
+        'To bring back the old data:',
+        `  ${undoCommand(flags, plan)}`,
+      ].join('\n'),
     },
     flags.output ?? 'reports',
   );

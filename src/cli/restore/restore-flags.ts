@@ -12,12 +12,19 @@ export const operatorPaused = flag.switch(
   'Confirm that the operator which owns the pods is paused',
 );
 
+export const breakLock = flag.switch('Take over from a repair or drill that hangs');
+
 export const restoreFlags = {
   file: flag.argument('FILE|FOLDER', 'The backup, a folder for its newest one, or - for a pipe'),
   on: { ...on, help: 'Restore the cluster in this file of `drill attach --save`' },
   script: flag.switch('Print the steps as a shell script'),
-  undo: flag.switch('Bring back the data from before the latest restore'),
   output: flag.text('DIR', 'Write the report to a new folder in DIR', { otherwise: 'reports' }),
+  ...inGroup('After an earlier restore', {
+    undo: flag.switch('Bring back the data from before a restore'),
+    id: flag.text('ID', 'Undo this restore', { otherwise: 'the unfinished one' }),
+    abandon: flag.switch('Begin a new restore, although another one is unfinished'),
+    'break-lock': breakLock,
+  }),
   ...inGroup('A script without SSH', {
     'data-dir': flag.text('DIR', 'Assume this data folder on every host', {
       otherwise: '/var/lib/etcd',

@@ -6,6 +6,7 @@ import type { Rancher } from '../../cluster/external/rancher.ts';
 import { Unreachable } from '../../cluster/external/ssh.ts';
 import { quoted } from '../../lib/advice.ts';
 import { DrillError } from '../../lib/errors.ts';
+import { newLock } from '../../repair/lock.ts';
 import { assumedSite } from '../../repair/restore/assumed-hosts.ts';
 import { checksOf } from '../../repair/restore/check-hosts.ts';
 import { planRestore } from '../../repair/restore/plan.ts';
@@ -116,6 +117,8 @@ async function assumedScript(
     bump: readBump(flags),
     newAddresses: true,
     oldClusterStopped: true,
+    abandon: true,
+    waysOut: () => [],
   });
   const access = accessOf(flags, dirname(backup.summary.path));
   const restore = {
@@ -123,6 +126,8 @@ async function assumedScript(
     backup,
     survey,
     version,
+    lock: newLock('restore', flags['break-lock'], new AsyncDisposableStack()),
+    mayAbandon: flags.abandon,
     access: found instanceof DrillError ? { ...access, file: undefined } : access,
   };
   const assumed = `drill has not asked the hosts, and assumes ${unit ?? 'the static pod of kubeadm'} with its data in ${dataFolder}. The first step checks that.`;

@@ -5,9 +5,11 @@ import { settingOf } from '../../etcd/settings.ts';
 import { advice } from '../../lib/advice.ts';
 import { amount } from '../../lib/format.ts';
 import { listed, nameList } from '../../lib/listed.ts';
+import { hasLiveData } from '../../repair/restore/member-state.ts';
 import { absentMembers } from '../../repair/restore/plan.ts';
+import { hasMovedData, isBegun } from '../../repair/restore/progress.ts';
 import { type Restore, restoreSteps } from '../../repair/restore/restore-steps.ts';
-import { anyHasMark, marksOf, type Site } from '../../repair/restore/survey.ts';
+import type { Site } from '../../repair/restore/survey.ts';
 import type { Step } from '../../repair/step.ts';
 import { rescueWarnings, sizeText } from '../backup/backup-lines.ts';
 import { flawsOf } from '../backup/flaws.ts';
@@ -17,9 +19,8 @@ import { inheritedLines } from './plan-lines.ts';
 /** The plan of a restore of the whole cluster, to decide by. */
 export function shortPlan(restore: Restore): string[] {
   const { plan, survey } = restore;
-  const isBegun = survey.sites.some((site) => marksOf(site, plan));
   return [
-    isBegun
+    isBegun(survey, plan)
       ? `The restore that began at ${plan.startedAt} goes on, on:`
       : 'The restore replaces the data of:',
     ...survey.sites.map(siteLine),
@@ -34,8 +35,13 @@ export const stepLines = (steps: readonly Step[]): string[] => [
   ...steps.map(({ title }, index) => `  ${index + 1}. ${title}`),
 ];
 
-function siteLine({ name, host: { member }, status, entries }: Site): string {
-  const silent = entries.includes('member') ? 'does not answer' : 'has no data';
+function siteLine(site: Site): string {
+  const {
+    name,
+    host: { member },
+    status,
+  } = site;
+  const silent = hasLiveData(site) ? 'does not answer' : 'has no data to start on';
   const state = status
     ? `at revision ${status.revision}${status.leader ? '' : ', without a leader'}`
     : silent;
@@ -52,7 +58,7 @@ export function asideText(which: string, sites: readonly Site[], suffix: string)
 /** What somebody should know before this restore. */
 export const warningsAbout = (restore: Restore): string[] => [
   ...backupWarnings(restore.backup),
-  ...(anyHasMark(restore.survey, restore.plan, 'aside') ? [] : newerData(restore)),
+  ...(hasMovedData(restore.survey, restore.plan) ? [] : newerData(restore)),
   ...memberWarnings(restore),
   ...clientWarnings(restore),
 ];

@@ -7,6 +7,8 @@ import type { Member } from '../member.ts';
 
 /** Outside the keys that a run records, whose names begin with a letter. */
 const key = 'drill/!running';
+/** The id of the lease that a running repair holds: `drill` in ASCII. */
+export const repairLease = '431416241260';
 const ttlSeconds = 10;
 const renewMs = 3000;
 const deadlineMs = 3000;
@@ -14,7 +16,7 @@ const deadlineMs = 3000;
 export const allowWrites =
   'Let its user write the keys of drill: `etcdctl role grant-permission ROLE --prefix readwrite drill/`.';
 
-/** Throws if another drill uses the cluster. The lock is a key with a lease, so it ends by itself if drill dies. */
+/** Throws if another drill or a repair uses the cluster. The lock is a key with a lease, so it ends by itself if drill dies. */
 export async function lockCluster(
   members: readonly Member[],
   run: string,
@@ -27,6 +29,7 @@ export async function lockCluster(
   let holder: string | undefined;
   const taken = async (): Promise<true | undefined> => {
     holder = await take(clients, run, lease);
+    if (holder === run && (await isBeingRepaired(clients))) holder = byRepair;
     return holder === run || undefined;
   };
   let isReleased = false;
@@ -79,6 +82,13 @@ export async function lockCluster(
   );
 }
 
+const byRepair = '`restore` or `replace`';
+
+async function isBeingRepaired(clients: readonly EtcdClient[]): Promise<boolean> {
+  const answer = await askAny(clients, { kind: 'lease-timetolive', lease: repairLease });
+  return answer.kind === 'lease-timetolive' && answer.ttlSeconds >= 0;
+}
+
 async function grant(clients: readonly EtcdClient[]): Promise<string> {
   const granted = await askAny(clients, { kind: 'lease-grant', ttlSeconds });
   if (granted.kind !== 'lease-grant') throw new Error(`unexpected answer: ${granted.kind}`);
@@ -97,10 +107,10 @@ async function take(clients: readonly EtcdClient[], run: string, lease: string) 
   return answer.results.flatMap((result) => ('kvs' in result ? result.kvs : []))[0]?.value;
 }
 
-/** The run that has locked the cluster; undefined if there is none, or if this member cannot tell. */
+/** The run that has locked the cluster, even if its fault has cost the quorum. Undefined if there is none, or no answer. */
 export async function lockHolder(target: EtcdTarget): Promise<string | undefined> {
   await using client = openClient(target);
-  const outcome = await client.perform({ kind: 'range', key }, { deadlineMs, requireLeader: true });
+  const outcome = await client.perform({ kind: 'range', key, serializable: true }, { deadlineMs });
   return outcome.status === 'ok' && 'kvs' in outcome.result
     ? outcome.result.kvs[0]?.value
     : undefined;

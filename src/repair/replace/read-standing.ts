@@ -1,5 +1,4 @@
 import type { MemberDescription } from '../../cluster/external/describe/description.ts';
-import { lockHolder } from '../../cluster/external/lock-cluster.ts';
 import type { MemberInfo } from '../../etcd/admin-answers.ts';
 import { BrokenCluster } from '../../etcd/broken-cluster.ts';
 import type { EtcdTarget } from '../../etcd/client.ts';
@@ -45,9 +44,6 @@ export async function readStanding(
     throw new DrillError(
       `Only the role root may change members. Name such a user, or its certificate, in ${clusterFile}.`,
     );
-  const holder = await lockHolder(target);
-  if (holder !== undefined)
-    throw new DrillError(`A drill uses this cluster (${holder}). Wait until it ends.`);
   return standing;
 }
 

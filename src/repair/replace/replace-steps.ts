@@ -5,18 +5,13 @@ import { targetNow } from '../../cluster/external/target-now.ts';
 import { connectEngine } from '../../docker/connect-engine.ts';
 import { quoted } from '../../lib/advice.ts';
 import { nameList } from '../../lib/listed.ts';
-import {
-  createFolders,
-  enterFolder,
-  hasSeparateLog,
-  isMountedIn,
-  moveData,
-  ownerOf,
-} from '../data-folder.ts';
+import { createFolders, hasSeparateLog, isMountedIn, ownerOf } from '../data-folder.ts';
 import { spaceCheckOf, startChecksOf } from '../host-checks.ts';
 import type { Host } from '../hosts/host.ts';
+import { lockStep, releasing, type RepairLock, underLock } from '../lock.ts';
 import { refuse } from '../shell.ts';
 import { type Command, command, type Step } from '../step.ts';
+import { beforeMoving, requireLiveData, storesOf, vacate } from '../stores.ts';
 import { answering, compareKeys, type Whereabouts, whyNotAnswering } from './await-member.ts';
 import {
   addition,
@@ -38,6 +33,7 @@ export interface Replacement {
   readonly place: Place;
   readonly host: Host;
   readonly standing: Standing;
+  readonly lock: RepairLock;
   /** For a script: the command, with its certificates and user. */
   readonly etcdctl: string;
 }
@@ -50,7 +46,7 @@ export const asideSuffix = 'replaced-';
  * The member list is the only state: a learner that answers goes on, and anything else begins anew.
  */
 export async function replaceSteps(replacement: Replacement): Promise<Step[]> {
-  const { place, host, standing } = replacement;
+  const { place, host, standing, lock } = replacement;
   const { name, peerUrls, dataFolder } = host.member;
   const [witness] = standing.voters;
   const settings = joinSettingsOf(
@@ -74,7 +70,7 @@ export async function replaceSteps(replacement: Replacement): Promise<Step[]> {
     {
       id: 'move',
       title: `Stop ${name}${host.controlPlane ? ' and its control plane' : ''}, and move its data aside`,
-      commands: [[...stop, moveAside(host)]],
+      commands: [[underLock(lock, host, []), ...stop, moveAside(host, lock)]],
     },
     { id: 'add', title: `Add ${name} as a learner`, client: addition(change) },
     {
@@ -111,14 +107,25 @@ export async function replaceSteps(replacement: Replacement): Promise<Step[]> {
         script: [...scriptFunctions(replacement.etcdctl, change), 'ctl endpoint health'],
       },
     },
+    lockStep(lock, {
+      hosts: [{ host, guard: [] }],
+      answering: standing.voters.map(({ target }) => target),
+      locators: standing.voters.map(
+        ({ target }) =>
+          async () =>
+            target,
+      ),
+    }),
     ...(hasJoined ? [] : join),
     {
       id: 'restart',
       title: `Restart ${name} with its own configuration`,
       commands: [
-        joiner.restartsHost
-          ? [...removeFile, joiner.stop, host.start]
-          : [...stop, ...removeFile, host.start],
+        [
+          underLock(lock, host, requireLiveData(host.member)),
+          ...(joiner.restartsHost ? [...removeFile, joiner.stop] : [...stop, ...removeFile]),
+          host.start,
+        ],
       ],
       client: answering(change, asItself, startsWithinMs),
     },
@@ -136,6 +143,7 @@ export async function replaceSteps(replacement: Replacement): Promise<Step[]> {
     {
       id: 'verify',
       title: `Verify ${name}`,
+      commands: [[underLock(lock, host, [releasing(lock)])]],
       client: {
         perform: async (signal) => ({
           verdict: await compareKeys(change, await asItself.locate(), signal),
@@ -188,11 +196,10 @@ function checkLogFolder({ member, files }: Host): Command[] {
   return [command(files, [log, `! ${isMountedIn('$log')} || ${refuse(why)}`])];
 }
 
-const moveAside = ({ member, files }: Host): Command =>
-  command(files, [
-    ...createFolders(member),
-    ...enterFolder(member),
+const moveAside = (host: Host, lock: RepairLock): Command =>
+  underLock(lock, host, [
+    ...beforeMoving(host.member),
     'now=$(date -u +%Y%m%dT%H%M%SZ)',
-    ...moveData(member, { to: `${asideSuffix}$now` }),
-    ...createFolders(member),
+    ...storesOf(host.member).flatMap((store) => vacate(store, `${asideSuffix}$now`)),
+    ...createFolders(host.member),
   ]);

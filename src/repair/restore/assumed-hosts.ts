@@ -60,7 +60,7 @@ export function assumedSite({ name, peerUrls, host }: Server, { unit, dataFolder
   return {
     name,
     host: { ...usual, checks: [...usual.checks, check] },
-    entries: ['member'],
+    folders: [{ store: 'data', suffix: '', isWhole: true }],
     restores: [],
   };
 }

@@ -8,14 +8,15 @@ import { listed } from '../../lib/listed.ts';
 import { spaceCheckOf, startChecksOf } from '../host-checks.ts';
 import type { Host } from '../hosts/host.ts';
 import { type Command, runCommand } from '../step.ts';
+import { stateOf } from './member-state.ts';
 import type { Plan } from './state.ts';
-import { hasMark, type Site } from './survey.ts';
+import type { Site } from './survey.ts';
 
 /** The commands that fail if a restore on this host would. They change nothing. */
 export function checksOf(site: Site, { sizeBytes }: SnapshotSummary, unfinished?: Plan): Command[] {
   // The copy of the backup, and the database that is made from it. What a killed restore has left is removed first.
   const space = spaceCheckOf(site.host, 2 * sizeBytes, 'restore-*/attempt-*');
-  const isStaged = unfinished !== undefined && hasMark(site, unfinished, 'staged');
+  const isStaged = unfinished !== undefined && stateOf(site, unfinished).hasRestoredData;
   return [...startChecksOf(site.host), ...(isStaged ? [] : [space])];
 }
 

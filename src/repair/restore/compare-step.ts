@@ -6,9 +6,10 @@ import { durationText } from '../../lib/duration.ts';
 import { DrillError, exitCode } from '../../lib/errors.ts';
 import { amount, count } from '../../lib/format.ts';
 import type { Step, StepResult } from '../step.ts';
+import { hasMark } from './member-state.ts';
 import { type Access, startsWithinMs, targetOf } from './shared-steps.ts';
 import { type Plan, tokenOf } from './state.ts';
-import { hasMark, type Site } from './survey.ts';
+import type { Site } from './survey.ts';
 
 interface Compared {
   readonly plan: Plan;

@@ -8,15 +8,10 @@ import { quorum } from '../../facts/quorum.ts';
 import { DrillError } from '../../lib/errors.ts';
 import { listed } from '../../lib/listed.ts';
 import { requireFit } from '../require-fit.ts';
+import { hasLiveData, hasMark, marksOf, stateOf } from './member-state.ts';
+import { anyHasMark, membersIn, nameOf, plansIn, progressOf, unfinishedIn } from './progress.ts';
 import type { Plan } from './state.ts';
-import {
-  anyHasMark,
-  hasMark,
-  membersIn,
-  plansIn,
-  type Site,
-  type Survey,
-} from './survey.ts';
+import type { Site, Survey } from './survey.ts';
 
 export interface Wishes {
   /** 0 keeps the revision of the backup. By default, the plan chooses a value. */
@@ -25,19 +20,10 @@ export interface Wishes {
   readonly newAddresses: boolean;
   /** The user says that members which drill cannot stop are stopped. */
   readonly oldClusterStopped: boolean;
-}
-
-/** The latest restore, unless it has ended. Throws a `DrillError` while it is being undone. */
-export function unfinishedIn(survey: Survey): Plan | undefined {
-  const [latest] = plansIn(survey);
-  if (latest === undefined || anyHasMark(survey, latest, 'undone')) return undefined;
-  if (anyHasMark(survey, latest, 'undoing'))
-    throw new DrillError(
-      `The restore of ${latest.backup.path} is partly undone. Finish that first, with \`--undo --yes\`.`,
-    );
-  const placed = survey.sites.filter((site) => hasMark(site, latest, 'placed'));
-  const isFinished = placed.length > 0 && placed.every((site) => hasMark(site, latest, 'finished'));
-  return isFinished ? undefined : latest;
+  /** Begin a new restore, even if another one is unfinished. */
+  readonly abandon: boolean;
+  /** The lines that say how to go on with a restore, undo it or abandon it, as whole commands. */
+  waysOut(plan: Plan, canGoOn: boolean): string[];
 }
 
 /** The plan of the unfinished restore of this backup, or else a new one. `versions` are those of the members' tools. */
@@ -51,8 +37,7 @@ export function planRestore(
   const { sites } = survey;
   for (const { host } of sites) requireFit(host.member);
   const unfinished = unfinishedIn(survey);
-  if (unfinished?.backup.sha256 === summary.sha256) return requireResumable(unfinished, survey);
-  if (unfinished) refuseHalfPlaced(unfinished, survey);
+  if (unfinished && !wishes.abandon) return resume(unfinished, summary.sha256, survey, wishes);
   if (!wishes.newAddresses) refuseForeign(backup, survey);
   if (!wishes.oldClusterStopped) refuseAbsent(backup, survey);
   const newest = withNewestData(sites);
@@ -60,7 +45,7 @@ export function planRestore(
   const namesOf = (has: (site: Site) => unknown): string[] =>
     sites.filter(has).map(({ name }) => name);
   return {
-    format: 1,
+    format: 2,
     id: randomUUID().slice(0, 8),
     startedAt: new Date().toISOString(),
     backup: { path: summary.path, sha256: summary.sha256, clusterId: manifest?.clusterId },
@@ -69,35 +54,34 @@ export function planRestore(
     members: sites.map(({ name, host }) => ({ name, peerUrls: [...host.member.peerUrls] })),
     old: {
       clusterId: newest[0]?.status?.clusterId,
-      withData: namesOf(({ entries }) => entries.includes('member')),
+      withData: namesOf(hasLiveData),
       running: namesOf(({ host }) => host.member.isRunning),
       withLeader: namesOf((site) => newest.includes(site) && site.status?.leader),
     },
   };
 }
 
-function requireResumable(plan: Plan, survey: Survey): Plan {
-  const members = membersIn(survey, plan);
-  if (members.length < quorum(plan.members.length))
-    throw new DrillError(
-      `The unfinished restore is that of ${listed(plan.members.map(({ name }) => name))}, and drill reaches no majority of them. Go on with the cluster file of that restore.`,
-    );
-  // A member that is restored a second time would forget its votes and writes.
-  const emptied = members.find((site) => !hasMark(site, plan, 'staged'));
-  if (emptied && anyHasMark(survey, plan, 'aside'))
-    throw new DrillError(
-      `${emptied.name} has lost its files since the unfinished restore began. Undo that restore with \`--undo\`, and then restore again.`,
-    );
-  return plan;
+function resume(plan: Plan, sha256: string, survey: Survey, { waysOut }: Wishes): Plan {
+  const obstacle = obstacleTo(plan, survey);
+  if (obstacle === undefined && plan.backup.sha256 === sha256) return plan;
+  const why = `Cannot begin another restore, because ${nameOf(plan)} is unfinished.`;
+  const message = obstacle ? `Cannot go on with ${nameOf(plan)}: ${obstacle}.` : why;
+  throw new DrillError([message, ...waysOut(plan, obstacle === undefined)].join('\n'));
 }
 
-/** `--undo` could not bring back a cluster that is half old and half restored. */
-function refuseHalfPlaced(plan: Plan, survey: Survey): void {
-  const isPlaced = membersIn(survey, plan).every((site) => hasMark(site, plan, 'placed'));
-  if (anyHasMark(survey, plan, 'aside') && !isPlaced)
-    throw new DrillError(
-      `The restore of ${plan.backup.path} is unfinished. Finish it with that file, or undo it with \`--undo\`.`,
-    );
+/** Why an unfinished restore cannot go on. */
+function obstacleTo(plan: Plan, survey: Survey): string | undefined {
+  if (progressOf(survey, plan) === 'undoing') return 'it is partly undone';
+  const members = membersIn(survey, plan);
+  if (members.length < quorum(plan.members.length))
+    return `its members are ${listed(plan.members.map(({ name }) => name))}, and this cluster file reaches no majority of them`;
+  // A member that is restored a second time would forget its votes and writes.
+  const mayHaveRun = (site: Site): boolean =>
+    marksOf(site, plan) ? hasMark(site, plan, 'placed') : anyHasMark(survey, plan, 'placed');
+  const emptied = members.find(
+    (site) => mayHaveRun(site) && stateOf(site, plan).live !== 'restored',
+  );
+  return emptied && `${emptied.name} has lost its restored data since`;
 }
 
 /** The id of a cluster changes with each restore, but its addresses stay. */

@@ -1,38 +1,34 @@
-import { randomUUID } from 'node:crypto';
-import { initialCluster } from '../../backup/restore/planned-member.ts';
 import { restoredIds } from '../../backup/restore/running-members.ts';
-import { hashBytes } from '../../backup/snapshot/snapshot-file.ts';
 import type { VerifiedBackup } from '../../backup/take/verify-backup.ts';
 import type { Answer } from '../../etcd/locate-member.ts';
-import { restoreArguments, restoreTool } from '../../etcd/restore-tool.ts';
-import { quoted } from '../../lib/advice.ts';
 import { DrillError, exitCode } from '../../lib/errors.ts';
 import { nameList } from '../../lib/listed.ts';
-import { createFolders, enterFolder, hasSeparateLog, moveData, ownerOf } from '../data-folder.ts';
-import { toolWithinMs } from '../hosts/host.ts';
+import { releasing, underLock } from '../lock.ts';
 import { refuse } from '../shell.ts';
-import { type Command, command, type Step } from '../step.ts';
+import type { Step } from '../step.ts';
+import { requireLiveData } from '../stores.ts';
 import { compareStep } from './compare-step.ts';
+import { hasMark, stateOf } from './member-state.ts';
+import { moves, removingCopies, requireSource } from './moves.ts';
+import { hasMovedData, membersIn } from './progress.ts';
 import {
-  type Access,
   awaitMembers,
   awaitRunning,
   controlPlaneSteps,
-  inFolder,
+  lockHosts,
+  type Planned,
   saveStep,
   startsWithinMs,
   stopSteps,
 } from './shared-steps.ts';
-import { once, type Plan, stateFolder, suffixes, tokenOf } from './state.ts';
-import { anyHasMark, hasMark, membersIn, type Site, type Survey } from './survey.ts';
+import { placing, staging } from './stage.ts';
+import { isMarked, marking, type Plan, tokenOf } from './state.ts';
+import type { Site } from './survey.ts';
 
-export interface Restore {
-  readonly plan: Plan;
+export interface Restore extends Planned {
   readonly backup: VerifiedBackup;
-  readonly survey: Survey;
   /** Of the programs that restore. */
   readonly version: string;
-  readonly access: Access;
 }
 
 /**
@@ -40,105 +36,50 @@ export interface Restore {
  * is only: stop, rename, start.
  */
 export function restoreSteps(restore: Restore): Step[] {
-  const { plan, survey, access } = restore;
+  const { plan, survey, access, lock, backup, version } = restore;
   const members = membersIn(survey, plan);
-  const unstaged = members.filter((site) => !hasMark(site, plan, 'staged'));
+  const unstaged = members.filter((site) => !stateOf(site, plan).hasRestoredData);
   // Also a host that was left out, and is back with its old data.
-  const old = survey.sites.filter((site) => !hasMark(site, plan, 'placed'));
+  const unplaced = survey.sites.filter((site) => stateOf(site, plan).live !== 'restored');
   const stage = {
     id: 'stage',
     title: `Restore beside the old data of ${nameList(unstaged)}`,
-    commands: unstaged.map((site) => staging(site, restore)),
+    commands: unstaged.map(({ host }) =>
+      staging(host, { plan, summary: backup.summary, version, lock }),
+    ),
   };
   const save = saveStep(survey.sites, access, (answers) => refuseOvertaken(restore, answers));
-  const compare = compareStep(members, restore);
   const controlPlane = controlPlaneSteps(survey.sites, members);
   return [
+    lockHosts(restore, (site) => requireOpen(site, plan)),
     ...(unstaged.length > 0 ? [stage] : []),
-    ...(anyHasMark(survey, plan, 'aside') ? [] : [save]),
-    ...stopSteps(old),
+    ...(hasMovedData(survey, plan) ? [] : [save]),
     {
-      id: 'place',
-      title: 'Move the old data aside, and the restored data into its place',
-      commands: members.map((site) => [placing(site, plan)]),
-      isOutage: true,
+      id: 'ready',
+      title: 'Check that every member has its restored data',
+      commands: members.map(({ host }) => [
+        underLock(lock, host, requireSource(moves.place, host.member, plan)),
+      ]),
     },
+    ...stopSteps(unplaced, lock),
+    placeStep(members, restore),
     startStep(members, restore),
     // API servers start only on data that is known to be right.
-    { ...compare, isOutage: controlPlane.length > 0 },
+    { ...compareStep(members, restore), isOutage: controlPlane.length > 0 },
     ...controlPlane,
-    {
-      id: 'finish',
-      title: 'Mark the restore as finished',
-      commands: members.map((site) => [inFolder(site, once(plan, 'finished', [removeAttempts]))]),
-      client: { perform: async () => undefined, script: access.file ? ['exit ${compared-0}'] : [] },
-    },
+    finishStep(members, restore),
   ];
 }
 
-const removeAttempts = 'rm -rf restore-*/attempt-*';
-
-/** Each attempt has a folder of its own, because the tool of a killed drill may still write. */
-function staging(site: Site, { plan, backup: { summary }, version }: Restore): Command[] {
-  const { member, files } = site.host;
-  const state = stateFolder(plan);
-  const attempt = `${state}/attempt-${randomUUID().slice(0, 8)}`;
-  const copy = `${member.dataFolder}/${attempt}/backup.db`;
-  const hashed = summary.isRaw ? summary.sizeBytes : summary.sizeBytes - hashBytes;
-  const begin = command(files, [
-    ...(member.owner ? createFolders(member) : []),
-    ...enterFolder(member),
-    `[ ! -e ${state}/finished ] && [ ! -e ${state}/undoing ] ||`,
-    `  ${refuse('This restore has ended. For another one, print a new script.')}`,
-    removeAttempts,
-    // What an abandoned restore has prepared is only a copy of its backup.
-    'for copy in member.restored-*; do',
-    `  id=\${copy#member.restored-}; [ "$id" != ${plan.id} ] || continue`,
-    `  rm -rf "restore-$id/staged" "$copy"${hasSeparateLog(member) ? ' "${logs}restored-$id"' : ''}`,
-    'done',
-    `mkdir -p -m 700 ${state} ${attempt}`,
-    `printf %s ${quoted(JSON.stringify(plan))} >${attempt}/plan.json`,
-    `sync ${attempt}/plan.json`,
-    `mv ${attempt}/plan.json ${state}/`,
-  ]);
-  const upload = command(files, [`cat >${quoted(copy)}`], {
-    input: summary,
-    withinMs: toolWithinMs,
-  });
-  const restore = site.host.tool([
-    restoreTool(version, {}).program,
-    ...restoreArguments({
-      snapshot: copy,
-      name: site.name,
-      peerUrls: plan.members.find(({ name }) => name === site.name)?.peerUrls ?? [],
-      cluster: initialCluster(plan.members),
-      token: tokenOf(plan),
-      dataDir: `${member.dataFolder}/${attempt}/data`,
-      walDir: undefined,
-      bump: plan.bump || undefined,
-      isRaw: summary.isRaw,
-    }),
-  ]);
-  const { staged } = suffixes(plan);
-  const log = `"\${logs}${staged}"`;
-  const keep = inFolder(site, [
-    ...once(plan, 'staged', [
-      `head -c ${hashed} ${attempt}/backup.db | sha256sum | grep -q ^${summary.sha256} ||`,
-      `  ${refuse(`${summary.path} was replaced while drill used it. Copy it to a name that no job writes to.`)}`,
-      `chown -R ${ownerOf(member)} ${attempt}/data/member`,
-      ...(hasSeparateLog(member)
-        ? [`mkdir -p -m 700 ${log}`, `mv ${attempt}/data/member/wal/* ${log}`, `sync -f ${log}`]
-        : []),
-      `rm -rf member.${staged}`,
-      `mv ${attempt}/data/member member.${staged}`,
-      `rm -r ${attempt}`,
-      'sync -f .',
-    ]),
-    removeAttempts,
-  ]);
-  // The tool logs a page even if all is well.
-  const quietly = `said=$({\n${restore.script}\n} 2>&1) || { echo "$said" >&2; exit 1; }`;
-  return [begin, upload, { ...restore, script: quietly }, keep];
+/** A script may be run again after its end. */
+function requireOpen(site: Site, plan: Plan): string[] {
+  const ends = hasMark(site, plan, 'finished')
+    ? ['undoing' as const]
+    : (['undoing', 'finished'] as const);
+  return [
+    `${ends.map((mark) => `! ${isMarked(plan, mark)}`).join(' && ')} ||`,
+    `  ${refuse('This restore has ended. For another one, print a new script, or run drill again.')}`,
+  ];
 }
 
 /** The revision was chosen with the plan, and the old cluster has gone on writing since. */
@@ -146,21 +87,18 @@ function refuseOvertaken({ plan }: Restore, answers: readonly Answer[]): void {
   const reached = Math.max(0, ...answers.map(({ status }) => status.revision));
   if (plan.bump > 0 && reached >= plan.revision)
     throw new DrillError(
-      `The cluster is at revision ${reached}, but the restored one would start at ${plan.revision}, so clients that watch would miss changes. Undo this restore with \`--undo\`, and restore again without \`--bump-revision\`.`,
+      `The cluster is at revision ${reached}, but the restored one would start at ${plan.revision}, so clients that watch would miss changes. Nothing has stopped. Run the command again with \`--abandon\`, and without \`--bump-revision\`.`,
     );
 }
 
-function placing(site: Site, plan: Plan): Command {
-  const { member } = site.host;
-  const { staged, old } = suffixes(plan);
-  return inFolder(site, [
-    `[ ! -e ${stateFolder(plan)}/undoing ] || ${refuse('This restore was undone.')}`,
-    ...once(plan, 'aside', moveData(member, { to: old })),
-    ...once(plan, 'placed', moveData(member, { from: staged })),
-  ]);
-}
+const placeStep = (members: readonly Site[], { plan, lock }: Restore): Step => ({
+  id: 'place',
+  title: 'Move the old data aside, and the restored data into its place',
+  commands: members.map(({ host }) => [placing(host, plan, lock)]),
+  isOutage: true,
+});
 
-function startStep(members: readonly Site[], { plan, backup, access }: Restore): Step {
+function startStep(members: readonly Site[], { plan, backup, access, lock }: Restore): Step {
   const ids = restoredIds(plan.members, tokenOf(plan)).map(({ id }) => id);
   const withinMs = startsWithinMs(backup.summary.databaseBytes);
   const perform = async (signal: AbortSignal) => {
@@ -176,9 +114,26 @@ function startStep(members: readonly Site[], { plan, backup, access }: Restore):
     id: 'start',
     title: `Start ${nameList(members)}, from revision ${plan.revision}`,
     effect: `${nameList(members)} started from the backup`,
-    commands: members.map(({ host }) => [host.start]),
+    commands: members.map(({ host }) => [
+      underLock(lock, host, requireLiveData(host.member)),
+      host.start,
+    ]),
     // Otherwise the comparison waits.
     client: { perform, script: access.file ? [] : awaitRunning(members) },
     isOutage: true,
   };
 }
+
+const finishStep = (members: readonly Site[], { plan, survey, access, lock }: Restore): Step => ({
+  id: 'finish',
+  title: 'Mark the restore as finished',
+  commands: survey.sites.map((site) => [
+    underLock(lock, site.host, [
+      ...(members.includes(site)
+        ? [removingCopies(site.host.member, plan.id), ...marking(plan, 'finished')]
+        : []),
+      releasing(lock),
+    ]),
+  ]),
+  client: { perform: async () => undefined, script: access.file ? ['exit ${compared-0}'] : [] },
+});

@@ -13,10 +13,12 @@ import { fromHere } from '../../lib/from-here.ts';
 import { nameList } from '../../lib/listed.ts';
 import { privateFolder } from '../../lib/private-folder.ts';
 import { isTimeout } from '../../lib/wait.ts';
-import { enterFolder } from '../data-folder.ts';
+import { lockStep, type RepairLock, underLock } from '../lock.ts';
 import { refuse } from '../shell.ts';
-import { type Command, command, type Step } from '../step.ts';
-import type { Site } from './survey.ts';
+import type { Step } from '../step.ts';
+import { plansIn } from './progress.ts';
+import { type Plan, stateFolder } from './state.ts';
+import type { Site, Survey } from './survey.ts';
 
 // What a restore and its undo have in common.
 
@@ -30,9 +32,42 @@ export interface Access {
   readonly saveTo: string;
 }
 
-/** A command in the data folder of a member. */
-export const inFolder = ({ host }: Site, lines: readonly string[]): Command =>
-  command(host.files, [...enterFolder(host.member), ...lines], { withinMs: 600_000 });
+/** A restore, and the cluster as it was when that restore or its undo was planned. */
+export interface Planned {
+  readonly plan: Plan;
+  readonly survey: Survey;
+  readonly lock: RepairLock;
+  readonly access: Access;
+  /** For a script that was written without a look at the hosts: it gives up any restore that it finds unfinished. */
+  readonly mayAbandon?: boolean;
+}
+
+/**
+ * Locks every host. It fails if the plan is outdated: because another restore has begun since the survey, or because of
+ * `guardOf`.
+ */
+export function lockHosts(
+  { survey, plan, lock, mayAbandon }: Planned,
+  guardOf: (site: Site) => readonly string[] = () => [],
+): Step {
+  const { sites } = survey;
+  const known = [plan, ...plansIn(survey)].map(stateFolder);
+  const isLatest = [
+    'latest=$(ls -t restore-*/plan.json 2>/dev/null | while read -r plan; do [ -e "${plan%/*}/undone" ] || echo "${plan%/*}"; done | head -n 1)',
+    `case $latest in '' | ${[...new Set(known)].join(' | ')}) ;; *)`,
+    `  [ ! -e ${stateFolder(plan)} ] && [ -e "$latest/finished" ] && [ ! -e "$latest/undoing" ] ||`,
+    `    ${refuse('Another restore has begun since this was planned. See what it has done, and plan again.')}`,
+    'esac',
+  ];
+  return lockStep(lock, {
+    hosts: sites.map((site) => ({
+      host: site.host,
+      guard: [...(mayAbandon ? [] : isLatest), ...guardOf(site), ...(site.migration ?? [])],
+    })),
+    answering: sites.flatMap(({ place, status }) => (place && status ? place.target : [])),
+    locators: sites.filter(({ place }) => place).map((site) => () => targetOf(site)),
+  });
+}
 
 /** `guard` may refuse to go on with what the members have now. */
 export function saveStep(
@@ -83,7 +118,7 @@ async function save(answers: readonly Answer[], to: string, signal: AbortSignal)
 }
 
 /** API servers first: without etcd they take long to end. */
-export function stopSteps(sites: readonly Site[]): Step[] {
+export function stopSteps(sites: readonly Site[], lock: RepairLock): Step[] {
   const planes = sites.filter(({ host }) => host.controlPlane);
   const steps = [
     {
@@ -94,7 +129,7 @@ export function stopSteps(sites: readonly Site[]): Step[] {
     {
       id: 'stop',
       title: `Stop ${nameList(sites)}`,
-      commands: sites.map(({ host }) => [host.stop]),
+      commands: sites.map(({ host }) => [underLock(lock, host, []), host.stop]),
     },
   ];
   return steps

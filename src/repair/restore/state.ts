@@ -1,17 +1,12 @@
 import { z } from 'zod';
-import { taggedLines } from '../../cluster/external/tagged-lines.ts';
-import { quoted } from '../../lib/advice.ts';
-import { DrillError } from '../../lib/errors.ts';
-import { parseJson } from '../../lib/parse-json.ts';
-import type { Host } from '../hosts/host.ts';
-import { command, runCommand } from '../step.ts';
+import type { Store } from '../stores.ts';
 
-// The state of a restore is beside the data of each member, in `restore-ID`: its plan, and an empty file for each mark.
-// So any machine can go on with it, or undo it.
+// The state of a restore is on the hosts, so any machine can go on with it or undo it. Each data folder has the plan and
+// the marks in `restore-ID`. Where the data is, only the folders tell.
 
 const names = z.array(z.string());
-const planSchema = z.object({
-  format: z.literal(1),
+export const planSchema = z.object({
+  format: z.literal([1, 2]),
   id: z.string().regex(/^[0-9a-f]{8}$/),
   startedAt: z.iso.datetime(),
   backup: z.object({ path: z.string(), sha256: z.string(), clusterId: z.string().optional() }),
@@ -32,16 +27,14 @@ const planSchema = z.object({
 /** What every host must agree on. */
 export type Plan = z.infer<typeof planSchema>;
 
-/** In order. An undo may begin after any of the first four. */
-export type Mark =
-  | 'staged'
-  | 'aside'
-  | 'placed'
-  | 'finished'
-  | 'undoing'
-  | 'withdrawn'
-  | 'returned'
-  | 'undone';
+/**
+ * An empty file for what no folder shows.
+ *
+ * - `placed`: the restored data has been live, so the member may have voted and must never be restored a second time;
+ * - `finished`: the cluster was started and compared with the backup;
+ * - `undoing`, `undone`: an undo has begun, and has ended.
+ */
+export type Mark = 'placed' | 'finished' | 'undoing' | 'undone';
 
 export const stateFolder = ({ id }: Plan): string => `restore-${id}`;
 
@@ -55,54 +48,42 @@ export const suffixes = ({ id }: Plan) => ({
   undone: `undone-${id}`,
 });
 
-/** Lines that run only until they have once reached their end. */
-export const once = (plan: Plan, mark: Mark, lines: readonly string[] = []): string[] => [
-  `if [ ! -e ${stateFolder(plan)}/${mark} ]; then`,
-  ...[...lines, `touch ${stateFolder(plan)}/${mark}`, `sync ${stateFolder(plan)}`].map(
-    (line) => `  ${line}`,
-  ),
-  'fi',
+/** A file with this name and the id of a restore is in each folder that the restore has made, and moves with it. */
+export const tagPrefix = 'restored-by-';
+
+export const tagOf = ({ id }: Plan): string => `${tagPrefix}${id}`;
+
+/** Succeeds in a data folder that has the mark. */
+export const isMarked = (plan: Plan, mark: Mark): string => `[ -e ${stateFolder(plan)}/${mark} ]`;
+
+export const marking = (plan: Plan, mark: Mark): string[] => [
+  `touch ${stateFolder(plan)}/${mark}`,
+  `sync ${stateFolder(plan)}`,
 ];
 
-/** What the data folder of a member tells. */
-export interface FolderState {
-  /** Its entries, such as `member`. */
-  readonly entries: readonly string[];
+/** What is on the host of a member. */
+export interface HostState {
+  readonly folders: readonly DataFolder[];
   /** When its log was last written, by the clock of the host. */
   readonly writtenAtMs?: number;
-  readonly restores: readonly {
-    readonly plan: Plan;
-    readonly marks: readonly string[];
-    /** When it began there, by the clock of the host. A script may run long after it was planned. */
-    readonly beganAtMs: number;
-  }[];
+  readonly restores: readonly KnownRestore[];
+  /** Lines that bring the state of an earlier release to the present format. The other fields already are. */
+  readonly migration?: readonly string[];
 }
 
-export async function readState({ member, files }: Host): Promise<FolderState> {
-  const output = await runCommand(
-    command(files, [
-      `cd ${quoted(member.dataFolder)} 2>/dev/null || exit 0`,
-      '! command -v flock >/dev/null || { exec 9<. && flock 9; }',
-      'for entry in member*; do [ ! -e "$entry" ] || echo "entry $entry"; done',
-      `stat -c 'written %Y' ${quoted(member.logFolder)}/*.wal 2>/dev/null || true`,
-      'for plan in restore-*/plan.json; do',
-      '  [ ! -f "$plan" ] || printf \'restore %s\\t%s\\t%s\\n\' "$(stat -c %Y "$plan")" "$(cd "${plan%/*}" && echo *)" "$(cat "$plan")"',
-      'done',
-    ]),
-  );
-  const lines = taggedLines(output.split('\n'));
-  const written = lines('written').map(Number);
-  const restores = lines('restore').map((line) => {
-    const [seconds, marks = '', json = ''] = line.split('\t');
-    const { data: plan } = planSchema.safeParse(parseJson(json));
-    if (plan) return { plan, marks: marks.split(' '), beganAtMs: 1000 * Number(seconds) };
-    throw new DrillError(
-      `A file restore-*/plan.json in ${member.dataFolder} of ${member.name} is damaged, or from a newer drill. If no restore is going on, move that folder away.`,
-    );
-  });
-  return {
-    entries: lines('entry'),
-    ...(written.length > 0 && { writtenAtMs: 1000 * Math.max(...written) }),
-    restores,
-  };
+export interface DataFolder {
+  readonly store: Store['kind'];
+  /** Empty for the live folder. */
+  readonly suffix: string;
+  /** etcd could start on it. */
+  readonly isWhole: boolean;
+  /** The id of the restore that made it. */
+  readonly restoredBy?: string;
+}
+
+export interface KnownRestore {
+  readonly plan: Plan;
+  readonly marks: readonly string[];
+  /** When it began there, by the clock of the host. A script may run long after it was planned. */
+  readonly beganAtMs: number;
 }

@@ -13,10 +13,11 @@ import { DrillError } from '../../lib/errors.ts';
 import { listed } from '../../lib/listed.ts';
 import type { Host } from '../hosts/host.ts';
 import { type Opening, openHost } from '../hosts/open-host.ts';
-import { type FolderState, type Mark, type Plan, readState } from './state.ts';
+import { readState } from './read-state.ts';
+import type { HostState } from './state.ts';
 
 /** A member whose files drill can reach. */
-export interface Site extends FolderState {
+export interface Site extends HostState {
   readonly name: string;
   readonly host: Host;
   /** Absent if drill cannot be a client of the member. */
@@ -121,30 +122,3 @@ export function requireReach({ sites, unreachable }: Survey, isStopped: boolean)
       `drill cannot reach ${hosts}, so etcd may still run there. ${reason} If you are sure that it is stopped, run again with \`--old-cluster-stopped\`: drill then goes on without ${hosts}.`,
     );
 }
-
-/** Every restore that a host knows of, the latest first. */
-export const plansIn = ({ sites }: Pick<Survey, 'sites'>): Plan[] =>
-  sites
-    .flatMap(({ restores }) => restores)
-    .toSorted((a, b) => b.beganAtMs - a.beganAtMs)
-    .map(({ plan }) => plan);
-
-/** The ids that the cluster has, and those of the clusters that it was restored from or over. */
-export const clusterIdsOf = (survey: Survey): string[] =>
-  [
-    ...survey.sites.map(({ status }) => status?.clusterId),
-    ...plansIn(survey).flatMap(({ backup, old }) => [backup.clusterId, old.clusterId]),
-  ].filter((id) => id !== undefined);
-
-/** Undefined if the host knows nothing of this restore. */
-export const marksOf = ({ restores }: Site, { id }: Plan): readonly string[] | undefined =>
-  restores.find(({ plan }) => plan.id === id)?.marks;
-
-export const hasMark = (site: Site, plan: Plan, mark: Mark): boolean =>
-  marksOf(site, plan)?.includes(mark) ?? false;
-
-export const anyHasMark = ({ sites }: Pick<Survey, 'sites'>, plan: Plan, mark: Mark): boolean =>
-  sites.some((site) => hasMark(site, plan, mark));
-
-export const membersIn = ({ sites }: Pick<Survey, 'sites'>, { members }: Plan): Site[] =>
-  sites.filter((site) => members.some(({ name }) => name === site.name));

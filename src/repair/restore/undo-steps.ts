@@ -3,136 +3,164 @@ import { advice } from '../../lib/advice.ts';
 import { DrillError } from '../../lib/errors.ts';
 import { nameList } from '../../lib/listed.ts';
 import type { Verdict } from '../../record/verdict.ts';
-import { hasSeparateLog, moveData } from '../data-folder.ts';
-import { refuse } from '../shell.ts';
-import type { Command, Step } from '../step.ts';
 import { startChecksOf } from '../host-checks.ts';
+import { releasing, underLock } from '../lock.ts';
+import type { Step } from '../step.ts';
+import { requireLiveData, storesOf } from '../stores.ts';
+import { hasMark, marksOf, stateOf } from './member-state.ts';
+import { moves, moving, removingCopies, requireSource } from './moves.ts';
+import { anyHasMark, hasMovedData } from './progress.ts';
 import {
   type Access,
   awaitMembers,
   awaitRunning,
   controlPlaneSteps,
-  inFolder,
+  lockHosts,
+  type Planned,
   saveStep,
   stopSteps,
 } from './shared-steps.ts';
-import { once, type Plan, stateFolder, suffixes } from './state.ts';
-import { anyHasMark, hasMark, marksOf, type Site, type Survey } from './survey.ts';
+import { isMarked, marking, type Plan, suffixes } from './state.ts';
+import type { Site, Survey } from './survey.ts';
 
 /** The size of the old database is unknown. */
 const startsWithinMs = 300_000;
 
 /** The steps that are left to bring back the data from before a restore. Throws a `DrillError` if that is gone. */
-export function undoSteps(plan: Plan, survey: Survey, access: Access): Step[] {
-  const known = survey.sites.filter((site) => marksOf(site, plan) && !hasRejoined(site, plan));
-  for (const site of known) requireOldData(site, plan);
-  const isPlaced = anyHasMark(survey, plan, 'aside');
+export function undoSteps(undo: Planned): Step[] {
+  const { plan, survey, access, lock } = undo;
+  const known = sitesToUndo(plan, survey);
+  requireOldData(known, plan, access);
+  const isOutage = hasMovedData({ sites: known }, plan);
   const started = startedBy(plan, survey);
   const serving = started.filter(({ name }) => plan.old.withLeader.includes(name));
   const waited = serving.length >= quorum(plan.old.withLeader.length) ? serving : [];
-  const marking = (mark: 'undoing' | 'undone') =>
-    known.map((site) => [inFolder(site, once(plan, mark))]);
-  const back = {
-    id: 'return',
-    title: isPlaced
-      ? 'Move the restored data aside, and the old data back'
-      : 'Remove the restored data, which etcd has not used',
-    effect: 'the restore was undone',
-    commands: known.map((site) => [returning(site, plan)]),
-    isOutage: isPlaced,
-  };
-  const start = {
-    id: 'start',
-    title: started.length > 0 ? `Start ${nameList(started)}` : 'Start no member',
-    commands: started.map(({ host }) => [host.start]),
-    client: {
-      perform: async (signal: AbortSignal) => ({
-        verdict: await judge(waited, plan, access, signal),
-      }),
-      // Only on demand, because not every shell can be printed.
-      get script() {
-        return awaitRunning(waited);
-      },
-    },
-    isOutage: isPlaced,
-  };
-  const saves = isPlaced && !anyHasMark(survey, plan, 'withdrawn');
+  const onEach = (linesOf: (site: Site) => string[], sites = known) =>
+    sites.map((site) => [underLock(lock, site.host, linesOf(site))]);
+  const saves = isOutage && !anyHasMark(survey, plan, 'undoing');
   return [
-    { id: 'check', title: 'Check the hosts', commands: known.map((site) => checksOf(site, plan)) },
-    { id: 'begin', title: 'Mark the restore as being undone', commands: marking('undoing') },
+    {
+      id: 'check',
+      title: 'Check the hosts',
+      commands: known.map(({ host }) => startChecksOf(host)),
+    },
+    lockHosts(undo),
     ...(saves ? [saveStep(survey.sites, access)] : []),
-    ...(isPlaced ? stopSteps(restoredIn(plan, survey)) : []),
-    back,
-    start,
+    {
+      id: 'begin',
+      title: 'Mark the restore as being undone',
+      commands: onEach((site) => [...beginning(site, plan), ...marking(plan, 'undoing')]),
+    },
+    ...stopSteps(restoredIn(plan, survey), lock),
+    {
+      id: 'return',
+      title: isOutage
+        ? 'Move the restored data aside, and the old data back'
+        : 'Remove the restored data, which etcd has not used',
+      effect: 'the restore was undone',
+      commands: onEach((site) => returning(site, plan)),
+      isOutage,
+    },
+    { ...startStep(started, waited, undo), isOutage },
     ...controlPlaneSteps(survey.sites, waited),
-    { id: 'finish', title: 'Mark the restore as undone', commands: marking('undone') },
+    {
+      id: 'finish',
+      title: 'Mark the restore as undone',
+      commands: onEach(
+        (site) => [...(known.includes(site) ? marking(plan, 'undone') : []), releasing(lock)],
+        [...survey.sites],
+      ),
+    },
   ];
 }
 
 /** A host that was away during an undo still has the restored data. */
-export const isUndone = (plan: Plan, { sites }: Survey): boolean =>
-  sites.every(
-    (site) => !marksOf(site, plan) || hasMark(site, plan, 'undone') || hasRejoined(site, plan),
-  );
+export const isUndone = (plan: Plan, survey: Survey): boolean =>
+  sitesToUndo(plan, survey).length === 0;
 
-/** It was away during the undo, and was replaced since. */
-const hasRejoined = (site: Site, plan: Plan): boolean =>
-  hasMark(site, plan, 'placed') && !hasMark(site, plan, 'undoing') && runsOldData(site, plan);
+/** The hosts that know the restore, except those that were away during its undo, and were replaced since. */
+function sitesToUndo(plan: Plan, survey: Survey): Site[] {
+  const isOver = anyHasMark(survey, plan, 'undone');
+  return survey.sites.filter(
+    (site) =>
+      marksOf(site, plan) &&
+      !hasMark(site, plan, 'undone') &&
+      !(isOver && stateOf(site, plan).live === 'other'),
+  );
+}
 
 /** The members that may run on restored data, also one that joined since. One that was left out may never have stopped. */
-export const restoredIn = (plan: Plan, { sites }: Survey): Site[] =>
-  sites.filter((site) =>
-    marksOf(site, plan) && !hasRejoined(site, plan)
-      ? !hasMark(site, plan, 'returned')
-      : !runsOldData(site, plan),
-  );
-
-/** The members that ran on their old data. Empty ones could start a new cluster. */
-export const startedBy = (plan: Plan, survey: Survey): Site[] =>
-  survey.sites.filter(
-    (site) =>
-      plan.old.withData.includes(site.name) &&
-      plan.old.running.includes(site.name) &&
-      (marksOf(site, plan) !== undefined || !anyHasMark(survey, plan, 'aside')),
-  );
-
-const runsOldData = ({ status }: Site, { old }: Plan): boolean =>
-  status !== undefined && status.clusterId === old.clusterId;
-
-const hasOldDataAside = (site: Site, plan: Plan): boolean =>
-  hasMark(site, plan, 'aside') &&
-  !hasMark(site, plan, 'withdrawn') &&
-  plan.old.withData.includes(site.name);
-
-const cannotUndo =
-  'so the restore cannot be undone. Restore the backup that it saved in before-restore instead.';
-
-function requireOldData(site: Site, plan: Plan): void {
-  const folder = `member.${suffixes(plan).old}`;
-  if (hasOldDataAside(site, plan) && !site.entries.includes(folder))
-    throw new DrillError(
-      `The old data of ${site.name}, ${site.host.member.dataFolder}/${folder}, is gone, ${cannotUndo}`,
-    );
+export function restoredIn(plan: Plan, survey: Survey): Site[] {
+  const moved = sitesToUndo(plan, survey).filter((site) => stateOf(site, plan).live !== 'old');
+  const hasJoined = (site: Site): boolean =>
+    !marksOf(site, plan) && (!site.status || site.status.clusterId !== plan.old.clusterId);
+  return moved.length === 0 ? [] : [...moved, ...survey.sites.filter(hasJoined)];
 }
 
-function checksOf(site: Site, plan: Plan): Command[] {
-  const hasLog = hasOldDataAside(site, plan) && hasSeparateLog(site.host.member);
-  const log = `[ -d "\${logs}${suffixes(plan).old}" ] || ${refuse(`The old log is gone, ${cannotUndo}`)}`;
-  return [...startChecksOf(site.host), ...(hasLog ? [inFolder(site, [log])] : [])];
+/** The members that ran on old data which is still there. Empty ones could start a new cluster. */
+export function startedBy(plan: Plan, survey: Survey): Site[] {
+  const { withData, running } = plan.old;
+  const known = sitesToUndo(plan, survey);
+  // A host that does not know the restore was never stopped, or has lost its disk and joined the restored cluster.
+  const wasMoved = anyHasMark(survey, plan, 'placed');
+  return survey.sites
+    .filter(({ name }) => withData.includes(name) && running.includes(name))
+    .filter((site) => known.includes(site) || (!marksOf(site, plan) && !wasMoved))
+    .filter((site) => stateOf(site, plan).oldData === 'whole');
 }
 
-function returning(site: Site, plan: Plan): Command {
+/** A minority without its old data stays stopped, and can be replaced. */
+function requireOldData(known: readonly Site[], plan: Plan, { file = '', saveTo }: Access): void {
+  const { withData } = plan.old;
+  const lacking = known.filter(
+    (site) => withData.includes(site.name) && stateOf(site, plan).oldData === 'deleted',
+  );
+  if (lacking.length === 0 || withData.length - lacking.length >= quorum(withData.length)) return;
+  throw new DrillError(
+    `The old data of ${nameList(lacking)} (member.${suffixes(plan).old}) was deleted, so the restore cannot be undone. If it could save a backup, restore that one: ${advice`restore ${saveTo} --on ${file} --abandon`}.`,
+  );
+}
+
+/** Fails before anything stops if old data has vanished since the survey. */
+function beginning(site: Site, plan: Plan): string[] {
   const { member } = site.host;
-  const { staged, old, undone } = suffixes(plan);
-  return inFolder(site, [
-    `if [ -e ${stateFolder(plan)}/aside ]; then`,
-    ...once(plan, 'withdrawn', moveData(member, { to: undone })).map((line) => `  ${line}`),
-    'fi',
-    ...once(plan, 'returned', moveData(member, { from: old })),
-    // Only copies of the backup.
-    `rm -rf ${stateFolder(plan)}/attempt-* member.${staged}${hasSeparateLog(member) ? ` "\${logs}${staged}"` : ''}`,
-  ]);
+  const { oldData } = stateOf(site, plan);
+  if (oldData === 'whole') return requireSource(moves.return, member, plan);
+  // An empty folder stands in for deleted data, so that whatever is live is moved aside.
+  const folders = storesOf(member).map((store) => store.folder(suffixes(plan).old));
+  return oldData === 'deleted'
+    ? [`${isMarked(plan, 'undoing')} || mkdir -p -m 700 ${folders.join(' ')}`]
+    : [];
 }
+
+function returning(site: Site, plan: Plan): string[] {
+  const { member } = site.host;
+  return [
+    ...(stateOf(site, plan).oldData === 'whole' ? requireSource(moves.return, member, plan) : []),
+    ...moving(moves.return, member, plan),
+    removingCopies(member, plan.id),
+  ];
+}
+
+const startStep = (
+  started: readonly Site[],
+  waited: readonly Site[],
+  { plan, access, lock }: Planned,
+): Step => ({
+  id: 'start',
+  title: started.length > 0 ? `Start ${nameList(started)}` : 'Start no member',
+  commands: started.map(({ host }) => [
+    underLock(lock, host, requireLiveData(host.member)),
+    host.start,
+  ]),
+  client: {
+    perform: async (signal) => ({ verdict: await judge(waited, plan, access, signal) }),
+    // Only on demand, because not every shell can be printed.
+    get script() {
+      return awaitRunning(waited);
+    },
+  },
+});
 
 async function judge(
   waited: readonly Site[],

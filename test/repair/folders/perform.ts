@@ -1,0 +1,46 @@
+import { expect } from 'vitest';
+import { runCommand } from '../../../src/repair/step.ts';
+import { find, type Hosts, liveFiles, names } from './hosts.ts';
+import { lapseLocks, type Repair, undo } from './repairs.ts';
+import { brokenRules } from './rules.ts';
+
+/** Runs one command, and checks the rules after it, also if it fails. */
+export async function performOne(hosts: Hosts, command: Repair['commands'][number]): Promise<void> {
+  try {
+    await runCommand(command);
+  } finally {
+    expect(brokenRules(hosts), `after a command of the step ${command.step}`).toEqual([]);
+  }
+}
+
+/** Runs a repair to its end, or is killed before the first command of a step. */
+export async function perform(
+  hosts: Hosts,
+  repair: Repair | Promise<Repair>,
+  before?: string,
+): Promise<Repair> {
+  const { commands } = await repair;
+  const end = commands.findIndex(({ step }) => step === before);
+  if (before !== undefined) expect(end, `the step ${before}`).toBeGreaterThanOrEqual(0);
+  try {
+    for (const command of commands.slice(0, end < 0 ? undefined : end))
+      await performOne(hosts, command);
+  } finally {
+    lapseLocks(hosts);
+  }
+  return repair;
+}
+
+/** The data that each member runs on. */
+export const serving = (hosts: Hosts): (string | undefined)[] =>
+  names.map((name) => (hosts.running.has(name) ? liveFiles(hosts, name)[0] : undefined));
+
+export const everywhere = (data: string): string[] => names.map(() => data);
+export const restoredBy = ({ id }: Repair): string[] => everywhere(`drill-${id}`);
+
+/** Undoes the restores with these ids, the latest first, as far as they have begun. */
+export async function undoAll(hosts: Hosts, ids: readonly (string | undefined)[]): Promise<void> {
+  for (const id of ids.toReversed())
+    if (find(hosts, `*/*/restore-${id}/plan.json`).length > 0)
+      await perform(hosts, undo(hosts, { id }));
+}
