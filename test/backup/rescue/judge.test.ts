@@ -216,15 +216,22 @@ describe('the voters', () => {
     expect(await among(replaced, 100, 1, 3)).toEqual(['minority']);
   });
 
-  test('need a majority before and after a change that may not be committed', async () => {
-    const grown = { 10: change('add', 4), 95: change('remove', 3) };
-    expect(await among(grown, 100, 1, 2)).toEqual([]);
+  test('need only as many whole logs as meet every quorum: one of two, or two of four', async () => {
+    expect(await among({ 10: change('remove', 3) }, 100, 1)).toEqual([]);
+    expect(await among({ 10: change('remove', 3) }, 100, 3)).toEqual(['minority']);
+    expect(await among({ 10: change('add', 4) }, 100, 1, 2)).toEqual([]);
+    expect(await among({ 10: change('add', 4) }, 100, 1)).toEqual(['minority']);
+  });
+
+  test('need enough logs before and after a change that may not be committed', async () => {
+    expect(await among({ 95: change('remove', 3) }, 100, 1)).toEqual([]);
+    expect(await among({ 95: change('remove', 3) }, 90, 1)).toEqual(['minority']);
+    const grown = { 10: change('add', 4), 95: change('add', 5) };
     expect(await among(grown, 90, 1, 2)).toEqual(['minority']);
-    expect(await among({ 95: change('add', 4) }, 90, 1, 2)).toEqual(['minority']);
   });
 
   test('include no member that etcd refused for its address', async () =>
-    expect(await among({ 10: change('add', 4, { port: 3 }) }, 100, 1, 2)).toEqual([]));
+    expect(await among({ 10: change('add', 4, { port: 3 }) }, 100, 1, 4)).toEqual(['minority']));
 
   test('include those that `--force-new-cluster` removed', async () => {
     const removals = (requestId: number) => ({

@@ -1,3 +1,4 @@
+import { quorum } from '../../../facts/quorum.ts';
 import {
   type Database,
   type Evidence,
@@ -36,8 +37,8 @@ export interface Judgement {
 }
 
 /**
- * Decides what is known about a cluster. Every acknowledged write is in the logs of a majority of the voters, so the
- * best of any majority of whole logs has them all.
+ * Decides what is known about a cluster. Every acknowledged write is in the logs of a quorum. So if the voters without
+ * a whole log are no quorum, the best whole log has them all.
  */
 export function judge({ folders, backups }: Evidence): Judgement {
   const logged = folders.filter(
@@ -130,7 +131,7 @@ function doubtsAboutLogs(
   }));
   if (named.length > 1) doubts.push({ code: 'histories', histories: named });
   if (sets.length === 0) doubts.push({ code: 'unknown-voters' });
-  const lacking = sets.find((voters) => readOf(voters) <= voters.length / 2);
+  const lacking = sets.find((voters) => readOf(voters) <= voters.length - quorum(voters.length));
   if (lacking) doubts.push({ code: 'minority', read: readOf(lacking), voters: lacking.length });
   const stretches = histories[0]?.stretches ?? [];
   if (stretches.some(({ droppedByForce }) => droppedByForce)) doubts.push({ code: 'forced' });
