@@ -20,7 +20,8 @@ export function changeLines(
     return [
       `All revisions up to ${from - 1} were compacted, so it is unknown what was deleted. ${compare}`,
     ];
-  if (from > to) return [`The cluster is at revision ${to}, and has no changes after it.`];
+  if (from > to)
+    return [`The cluster is at revision ${to}, and has no changes after it.`, startedEmpty];
   const shown = shownOf(log);
   const more = log.changes() - shown.length;
   const hasOlder = from > 1 && given.since === undefined;
@@ -40,6 +41,7 @@ export function changeLines(
       ? [
           `  no ${log.expired() > 0 ? 'other key' : 'key'} was deleted or overwritten`,
           ...(isCompacted ? [`Before that, it is unknown. ${compare}`] : []),
+          startedEmpty,
         ]
       : [
           '',
@@ -111,6 +113,9 @@ const lastOnly =
 
 const compare =
   'To find older deletions, compare with a backup (`--from FILE`), or search the logs of the members with `drill rescue --deletions`.';
+
+const startedEmpty =
+  'If keys are gone, the members may have started without their data, as after a copy into the wrong folder. Delete nothing: `drill diagnose --on FILE` looks for that data.';
 
 function changeText({ revision, kind, keys, first, last }: Change): string {
   const which = keys === 1 ? visible(first) : `${visible(first)} … ${visible(last)}`;

@@ -25,6 +25,8 @@ async function dated(all: readonly KeptBackup[], other?: KeptBackup) {
   return changeLines(changes, { prefix: '/a/' }, { backups, commandAt: String })[1];
 }
 
+const startedEmpty = expect.stringContaining('started without their data') as string;
+
 test('does not say that nothing was deleted where the revisions were compacted', () => {
   const compare =
     'To find older deletions, compare with a backup (`--from FILE`), or search the logs of the members with `drill rescue --deletions`.';
@@ -35,10 +37,19 @@ test('does not say that nothing was deleted where the revisions were compacted',
     'Below /a/, between revision 5 and 9 (older ones were compacted):',
     '  no key was deleted or overwritten',
     `Before that, it is unknown. ${compare}`,
+    startedEmpty,
   ]);
   expect(lines(1, 9, false)).toEqual([
     'Below /a/, between revision 1 and 9:',
     '  no key was deleted or overwritten',
+    startedEmpty,
+  ]);
+});
+
+test('says that an empty cluster may have started without its data', () => {
+  expect(lines(2, 1, false)).toEqual([
+    'The cluster is at revision 1, and has no changes after it.',
+    'If keys are gone, the members may have started without their data, as after a copy into the wrong folder. Delete nothing: `drill diagnose --on FILE` looks for that data.',
   ]);
 });
 
@@ -51,6 +62,7 @@ test('does not say that nothing was deleted if keys with a lease were', () => {
     'Below /a/, between revision 1 and 9:',
     '  expired or deleted: keys with a lease, 1 time, last at revision 3',
     '  no other key was deleted or overwritten',
+    startedEmpty,
     expect.stringMatching(/^If keys with a lease .* and `--without-lease`/),
   ]);
 });
