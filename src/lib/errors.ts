@@ -55,5 +55,9 @@ export function ifForUser(error: unknown): DrillError {
 export const codeOf = (error: unknown): unknown =>
   error instanceof Error && 'code' in error ? error.code : undefined;
 
+/** Whether a system call failed, as on a full disk or without a permission. That says nothing about a file's content. */
+export const isSystemError = (error: unknown): boolean =>
+  error instanceof Error && ('syscall' in error || isSystemError(error.cause));
+
 export const messageOf = (error: unknown): string =>
   error instanceof Error ? error.message : String(error);

@@ -83,6 +83,8 @@ async function saved(
   const noRoom = (error: unknown): never => {
     throw new NoRoomToUnpack(
       `Could not unpack ${backup} in ${tmpdir()}: ${messageOf(error)}. Set TMPDIR to a folder with room for the snapshot.`,
+      undefined,
+      error,
     );
   };
   const file = files.use(await unnamedFile().catch(noRoom));

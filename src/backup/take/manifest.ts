@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { z } from 'zod';
-import { DrillError, explained } from '../../lib/errors.ts';
+import { DrillError, explained, isSystemError } from '../../lib/errors.ts';
 import { readText } from '../../lib/read-text.ts';
 import { describeIssue } from '../../lib/schema-issue.ts';
 import { packers } from '../packed/packers.ts';
@@ -103,7 +103,8 @@ export async function readManifest(backup: string, named?: string): Promise<Mani
   const remedy = 'Copy it again, or remove it to check the file alone.';
   const input: unknown = explained(
     () => JSON.parse(readText(path)),
-    (reason) => `Could not read the manifest ${path}: ${reason}. ${remedy}`,
+    (reason, error) =>
+      `Could not read the manifest ${path}: ${reason}. ${isSystemError(error) ? 'Check the path and its permissions.' : remedy}`,
   );
   const parsed = manifestSchema.safeParse(input);
   if (parsed.success) return parsed.data;

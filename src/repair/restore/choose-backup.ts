@@ -1,11 +1,12 @@
 import { basename } from 'node:path';
 import { backupsIfAny, type KeptBackup } from '../../backup/take/backup-folder.ts';
 import { type BackupDoubt, chooseNewest } from '../../backup/take/choose-newest.ts';
+import { readManifest } from '../../backup/take/manifest.ts';
 import { newerWithoutManifest } from '../../backup/take/newest-backup.ts';
 import { openBackup } from '../../backup/take/open-backup.ts';
 import { type VerifiedBackup, verifyBackup } from '../../backup/take/verify-backup.ts';
 import { advice } from '../../lib/advice.ts';
-import { DrillError } from '../../lib/errors.ts';
+import { DrillError, isSystemError } from '../../lib/errors.ts';
 import { amount } from '../../lib/format.ts';
 
 export interface Choice {
@@ -36,6 +37,7 @@ export async function chooseBackup(
     nowMs,
   );
   for (const doubt of doubts) {
+    if (doubt.code === 'no-manifest') await requireReadableManifest(doubt.path);
     const text = describe(folder, whyInDoubt(doubt), 'earlier' in doubt ? doubt.earlier : newest);
     if (warn && doubt.code === 'fewer-keys') warn(text);
     else throw new DrillError(`${text} ${nameFile}`);
@@ -51,12 +53,19 @@ export async function chooseBackup(
       try {
         return await verifyBackup(opened.use(await openBackup(path)));
       } catch (error) {
-        if (!(error instanceof DrillError)) throw error;
+        if (!(error instanceof DrillError) || isSystemError(error)) throw error;
         const why = `${basename(path)}, cannot be restored. ${error.message}`;
         throw new DrillError(`${describe(folder, why, before)} ${nameFile}`);
       }
     },
   };
+}
+
+/** A manifest that this user may not read can still be valid. */
+async function requireReadableManifest(backup: string): Promise<void> {
+  await readManifest(backup).catch((error: unknown) => {
+    if (isSystemError(error)) throw error;
+  });
 }
 
 const nameFile = 'Name the file that you want instead of the folder.';

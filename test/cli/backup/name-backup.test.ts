@@ -1,8 +1,9 @@
-import { renameSync } from 'node:fs';
+import { chmodSync, renameSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
-import { drillHere } from '../../fixtures/drill.ts';
+import { drill, drillHere } from '../../fixtures/drill.ts';
+import { withoutPrivileges } from '../../fixtures/without-privileges.ts';
 import { manifest } from '../../fixtures/rehearsal.ts';
 import { goldenSnapshot, temporaryFolder, written } from '../../fixtures/snapshots.ts';
 import { verifiedAt } from '../../fixtures/verified-at.ts';
@@ -85,3 +86,15 @@ test.for([['backup', 'verify'], ['rehearse']])(
     expect(await end(await backup(folder.path, 1, '', { rescued }))).toMatch(/^2 .*was rescued/);
   },
 );
+
+test('a manifest that this user may not read is not called invalid', async () => {
+  using folder = temporaryFolder();
+  await backup(folder.path, 2);
+  chmodSync(`${await backup(folder.path, 1)}.json`, 0);
+  expect(await drill(['backup', 'verify', folder.path], withoutPrivileges)).toMatchObject({
+    exitCode: 3,
+    stderr: expect.stringMatching(
+      /^drill: Could not read the manifest .*EACCES.*\. Check the path and its permissions\.$/,
+    ) as string,
+  });
+});
