@@ -45,9 +45,9 @@ export default command({
   ],
   exitCodes: {
     0: 'A backup was saved, and no acknowledged write is missing',
-    1: 'Nothing can be saved',
+    1: 'All files were read, and nothing can be saved from them',
     2: 'The best possible backup was saved, but acknowledged writes may be missing',
-    3: 'The files could not be read, or no etcd was found for the replay',
+    3: 'Files could not be read, or the replay could not run: the data may still be there',
   },
   run: async (given) => {
     refuseConflicts(given);
@@ -88,9 +88,8 @@ async function perform(given: Given, work: string, signal: AbortSignal): Promise
   const choice = {
     image: given.etcd,
     program: given['etcd-program'],
-    members: copied.flatMap(({ member }) => member ?? []),
+    releases: copied.flatMap(({ release }) => release ?? []),
     announce: printSteps(process.stderr),
-    warn,
   };
   const surroundings: Surroundings = {
     work,
@@ -103,16 +102,17 @@ async function perform(given: Given, work: string, signal: AbortSignal): Promise
   const revision = given.deletions ? 'oldest' : (until ?? Infinity);
   const backups = given.backup.map((path) => (path === '-' ? standardInput : path));
   await using examined = await examine(sources, [to, ...backups], revision, surroundings);
-  const members = memberRows(examined, new Map(copies.map(({ name, state }) => [name, state])));
-  if (!given.json) say(...tableLines(members), '');
+  const members = memberRows(examined, copies);
+  const { logsBegin } = examined.judgement;
+  if (!given.json) say(...tableLines(members, examined.judgement), '');
   if (given.deletions) {
     const listed = await listDeletions(examined, surroundings);
-    if (given.json) print(JSON.stringify({ members, ...listed }, null, 2));
+    if (given.json) print(JSON.stringify({ members, logsBegin, ...listed }, null, 2));
     else say(...deletionLines(listed));
     return exitCode.held;
   }
   const rescued = await rescue(examined, { to, until }, surroundings);
-  if (given.json) print(JSON.stringify({ members, ...rescued }, null, 2));
+  if (given.json) print(JSON.stringify({ members, logsBegin, ...rescued }, null, 2));
   else
     say(...resultLines(rescued, examined), '', ...nextLines(rescued, examined, copies, given.on));
   return rescued.doubts.length > 0 ? exitCode.inconclusive : exitCode.held;

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import rcompare from 'semver/functions/rcompare.js';
-import { copyContainer } from '../backup/rescue/copy-container.ts';
+import { copyDatabase, copyLog } from '../backup/rescue/copy-member.ts';
+import { containerArchives } from '../backup/rescue/member-archive.ts';
 import type { Source } from '../backup/rescue/read-folder.ts';
 import { examine, rescue } from '../backup/rescue/rescue.ts';
 import { withWorkFolder } from '../backup/rescue/work-folder.ts';
@@ -52,14 +53,13 @@ export async function rescueData({
 }
 
 /** Copies the database and the log of a member that drill started into the new folder `to`. */
-export const copyFiles = (engine: Engine, member: Member, to: string): Promise<Source> =>
-  copyContainer(
-    engine,
-    member.etcdContainer,
-    {
-      name: member.name,
-      dataFolder: '/data/etcd',
-      logFolder: member.walDisk ? '/wal/etcd' : '/data/etcd/member/wal',
-    },
-    to,
-  );
+export async function copyFiles(engine: Engine, member: Member, to: string): Promise<Source> {
+  const files = {
+    dataFolder: '/data/etcd',
+    logFolder: member.walDisk ? '/wal/etcd' : '/data/etcd/member/wal',
+    archiveOf: containerArchives(engine, member.etcdContainer),
+  };
+  await copyDatabase(files, to);
+  await copyLog(files, to);
+  return { name: member.name, dataFolder: to };
+}

@@ -1,25 +1,16 @@
-import type { ChildProcess } from 'node:child_process';
-import { once } from 'node:events';
-import { existsSync } from 'node:fs';
-import { mkdir, rename, rm } from 'node:fs/promises';
+import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { addAbortSignal, Readable } from 'node:stream';
-import { text } from 'node:stream/consumers';
 import { describeMember } from '../../cluster/external/describe/describe-member.ts';
-import type { MemberDescription } from '../../cluster/external/describe/description.ts';
+import { type MemberDescription, runsAs } from '../../cluster/external/describe/description.ts';
 import { machineName, type Place } from '../../cluster/external/identify-members.ts';
-import { runInPod } from '../../cluster/external/pods/ephemeral.ts';
-import { filesContainer } from '../../cluster/external/pods/files-container.ts';
-import { runOnHost } from '../../cluster/external/ssh.ts';
-import { connectEngine } from '../../docker/connect-engine.ts';
 import { openClient } from '../../etcd/client.ts';
 import { allSettled } from '../../lib/all-settled.ts';
-import { quoted } from '../../lib/advice.ts';
 import { codeOf, DrillError, messageOf } from '../../lib/errors.ts';
-import { openSnapshotFile } from '../snapshot/snapshot-file.ts';
 import { NotWritten, writeStream } from '../take/write-stream.ts';
-import { copyContainer, copyMember, type Folders } from './copy-container.ts';
+import { copyDatabase, copyLog, isStillCopy, type MemberFiles } from './copy-member.ts';
+import { archivesOf } from './member-archive.ts';
 import type { Source } from './read-folder.ts';
+import { ownRelease, type Release } from './replay/own-release.ts';
 import type { Surroundings } from './rescue.ts';
 import { settleLog } from './wal/live-log.ts';
 
@@ -29,6 +20,7 @@ export interface Copied extends Source {
   /** It runs, and served a snapshot. */
   readonly answers?: boolean;
   readonly member?: MemberDescription;
+  readonly release?: Release | undefined;
 }
 
 /** Copies the files of the members in a cluster file, whether or not they run. Throws if none can be reached. */
@@ -49,7 +41,7 @@ export async function copyCluster(
       // A part of a log would look like a whole one.
       await rm(to, { recursive: true, force: true });
       await mkdir(to);
-      return { name, dataFolder: to, state: 'unreachable' };
+      return { name, dataFolder: to, state: 'unreachable', unread: `the files of ${name}` };
     }
   };
   const copies = await allSettled(places.map(copy));
@@ -79,29 +71,44 @@ async function copyOne(
 ): Promise<Copied> {
   const member = await describeMember(place);
   const { name, isRunning } = member;
-  const [snapshot, database] = [`${to}.db`, join(to, 'snap/db')];
-  const refusal = isRunning ? await saveSnapshot(place, snapshot, signal) : undefined;
+  const files = { ...member, archiveOf: archivesOf(member, signal) };
+  const snap = join(to, 'snap');
+  await mkdir(snap, { recursive: true, mode: 0o700 });
+  const refusal = isRunning ? await saveSnapshot(place, join(snap, 'db'), signal) : undefined;
   const answers = isRunning && refusal === undefined;
-  const source = await copyFiles({ ...member, onlyLog: answers }, to, signal).catch(
-    async (error: unknown) => {
-      refuseFull(error, to);
-      // A bad sector in the database must not cost the log.
-      await rm(to, { recursive: true, force: true });
-      const log = await copyFiles({ ...member, onlyLog: true }, to, signal);
-      if (!answers) warn(`The database of ${name} was not read: ${messageOf(error)}`);
-      return log;
-    },
-  );
-  if (isRunning && existsSync(join(to, 'wal')))
-    await settleLog(join(to, 'wal'), () => copyFiles({ ...member, onlyLog: true }, to, signal));
-  if (answers) {
-    await mkdir(join(to, 'snap'), { recursive: true });
-    await rename(snapshot, database);
-  } else if (isRunning && !(await standsStill(member, to, signal))) {
-    warn(`The database of ${name} was not used: it keeps changing, and ${refusal}`);
-    await rm(database, { force: true });
+  const failure = answers ? undefined : await copyStillDatabase(member, files, to, signal);
+  if (failure !== undefined) {
+    warn(
+      `The database of ${name} was not read: ${failure}${refusal ? ` It served no snapshot either: ${refusal}` : ''}`,
+    );
+    await rm(snap, { recursive: true });
   }
-  return { ...source, state: isRunning ? 'running' : 'stopped', answers, member };
+  await copyLog(files, to);
+  // A member that seems stopped may be between two restarts.
+  await settleLog(join(to, 'wal'), () => copyLog(files, to));
+  const release = await ownRelease(member, warn);
+  const state = isRunning ? 'running' : 'stopped';
+  const unread = failure !== undefined && { unread: `the database of ${name}` };
+  return { name, dataFolder: to, state, answers, member, release, ...unread };
+}
+
+/** Returns why not, because a bad sector in the database must not cost the log. */
+async function copyStillDatabase(
+  member: MemberDescription,
+  files: MemberFiles,
+  to: string,
+  signal: AbortSignal | undefined,
+): Promise<string | undefined> {
+  try {
+    await rm(join(to, 'snap/db'), { force: true }); // A part of a snapshot.
+    await copyDatabase(files, to);
+    if (await isStillCopy(files, to)) return undefined;
+    return `it changed while it was copied, because etcd runs or keeps restarting. Stop ${runsAs(member)} so that it stays down.`;
+  } catch (error) {
+    signal?.throwIfAborted();
+    refuseFull(error, to);
+    return messageOf(error);
+  }
 }
 
 /** Returns why not: a member without a quorum may not answer, or accept no password. */
@@ -117,66 +124,5 @@ async function saveSnapshot(
   } catch (error) {
     if (error instanceof NotWritten || signal?.aborted) throw error;
     return messageOf(error);
-  }
-}
-
-/** Whether a second copy of the database is at the same transaction as the first. */
-async function standsStill(
-  member: MemberDescription,
-  first: string,
-  signal: AbortSignal | undefined,
-): Promise<boolean> {
-  const second = `${first}-again`;
-  await copyFiles(member, second, signal);
-  const [before, after] = [first, second].map((folder) => transactionOf(join(folder, 'snap/db')));
-  await rm(second, { recursive: true });
-  return before === after;
-}
-
-function transactionOf(path: string): bigint | undefined {
-  if (!existsSync(path)) return undefined;
-  using file = openSnapshotFile(path);
-  return file.database.meta.transaction;
-}
-
-async function copyFiles(
-  member: MemberDescription & Folders,
-  to: string,
-  signal: AbortSignal | undefined,
-): Promise<Source> {
-  const { runner } = member;
-  if (runner.kind === 'container')
-    return copyContainer(await connectEngine({ env: process.env }), runner.container, member, to);
-  const runScript = async (script: string): Promise<ChildProcess> =>
-    runner.kind === 'stateful-pod'
-      ? runInPod(runner.etcd.where, await filesContainer(runner.etcd), 'sh', '-c', script)
-      : runOnHost(runner.host, `sh -c ${quoted(script)}`);
-  return copyMember(member, to, async (folder) => {
-    const tar = await runScript(tarScript(folder));
-    return Readable.from(archiveFrom(tar, `${folder} of ${member.name}`, signal), {
-      objectMode: false,
-    });
-  });
-}
-
-/** Empty for a missing folder. Status 1 of `tar` says that a file grew meanwhile; other failures end the stream. */
-const tarScript = (
-  folder: string,
-): string => `[ -e ${quoted(folder)} ] || exit 0; cd ${quoted(folder)} || exit 2
-tar -chf - --exclude='*.tmp' --exclude='*.snap.db' . || [ $? = 1 ]`;
-
-async function* archiveFrom(child: ChildProcess, folder: string, signal: AbortSignal | undefined) {
-  const { stdout, stderr } = child;
-  if (!stdout || !stderr) throw new Error(`${child.spawnfile} has no pipes`);
-  const ended = Promise.all([text(stderr), once(child, 'close')]);
-  try {
-    yield* signal ? addAbortSignal(signal, stdout) : stdout;
-    const [said, [status]] = await ended;
-    if (status !== 0)
-      throw new DrillError(
-        `\`tar\` failed in ${folder}: ${said.trim().split('\n')[0]}. If the disk is failing, copy it with \`ddrescue\`.`,
-      );
-  } finally {
-    child.kill();
   }
 }

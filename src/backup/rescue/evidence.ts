@@ -1,4 +1,5 @@
 import type { UnpackedCopy } from '../packed/snapshot-source.ts';
+
 /** What was read from the files of a cluster, as plain data. `judge` decides on nothing else. */
 export interface Evidence {
   readonly folders: readonly Folder[];
@@ -11,6 +12,8 @@ export interface Folder {
   readonly name: string;
   readonly log?: Log;
   readonly database?: Database | DamagedDatabase;
+  /** The indexes of its intact `*.snap` files. */
+  readonly snapFiles?: readonly number[];
 }
 
 /** An entry of Raft's log. Two logs of one cluster that have it are the same up to there. */

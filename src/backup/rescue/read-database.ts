@@ -26,12 +26,15 @@ export async function readDatabase(
     }
     return { ...head, isBackup: false, puts };
   } catch (error) {
-    if (codeOf(error) === 'EIO') return { damage: 'the disk cannot read it' };
+    if (codeOf(error) === 'EIO') return unreadableDatabase;
     if (!(error instanceof DrillError) || error.cause !== undefined) throw error;
     const damage = error instanceof Damaged ? error.detail : 'it is empty, cut off or overwritten';
     return { damage, ...(index !== undefined && { index }) };
   }
 }
+
+/** A bad sector must not cost the log of the member, but a better copy may still have the data. */
+export const unreadableDatabase: DamagedDatabase = { damage: 'the disk cannot read it' };
 
 export type Head = Omit<Database, 'puts'> & { readonly path: string };
 

@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { accessSync, constants, existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { DrillError, explained } from '../../lib/errors.ts';
 import type { Folder } from './evidence.ts';
@@ -14,6 +14,8 @@ export interface Source {
   readonly dataFolder: string;
   /** Its `--wal-dir`, if it has one. */
   readonly logFolder?: string | undefined;
+  /** What could not be copied, such as `the database of m1`. A warning has said why. */
+  readonly unread?: string;
 }
 
 /** Reads the database before the log, which is never behind it. Changes nothing. */
@@ -33,6 +35,7 @@ export function readFolder(source: Source, signal?: AbortSignal): Promise<Folder
     const log = files.length > 0 && (await readLog(files, signal));
     return {
       name,
+      snapFiles: snapshots.map(({ index }) => index),
       ...(database && { database }),
       ...(log && { log: { ...log, snapshots: [...log.snapshots, ...snapshots] } }),
     };
@@ -49,9 +52,13 @@ function memberFolderIn(folder: string): string {
   const names = readdirSync(folder);
   if (names.includes('member')) return join(folder, 'member');
   if (names.includes('snap') || names.includes('wal')) return folder;
-  const [only = folder, second] = names
-    .map((name) => join(folder, name, 'member'))
-    .filter(existsSync);
+  const inner = names.filter((name) => name !== 'lost+found').map((name) => join(folder, name));
+  const [only, second] = inner.map((path) => join(path, 'member')).filter(existsSync);
+  if (only === undefined) {
+    // A folder that this user may not enter could contain the member, so it must fail.
+    for (const path of inner) if (statSync(path).isDirectory()) accessSync(path, constants.X_OK);
+    return folder;
+  }
   if (second === undefined) return only;
   throw new DrillError(
     `${folder} contains several members, such as ${only} and ${second}. Name the folder of each.`,

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { DrillError, exitCode, explained } from '../../lib/errors.ts';
+import { DrillError, exitCode, explained, messageOf } from '../../lib/errors.ts';
 import { count } from '../../lib/format.ts';
 import { Damaged } from '../snapshot/damaged.ts';
 import { openSnapshot, type SnapshotSummary } from '../snapshot/open-snapshot.ts';
@@ -7,14 +7,16 @@ import type { Taken } from '../take/manifest.ts';
 import type { Database, Evidence, Folder } from './evidence.ts';
 import { sharedPuts } from './judge/databases.ts';
 import type { Doubt } from './judge/doubt.ts';
+import { doubtsAboutNewer } from './judge/newer-data.ts';
 import { judge, type Judgement, reachOf, type Route } from './judge/judge.ts';
+import { nothingSaved } from './nothing-saved.ts';
 import { type Deletions, readPast, replayUntil } from './point-in-time.ts';
-import { readBackups } from './read-backups.ts';
-import { putCollector } from './read-database.ts';
+import { type FoundBackups, readBackups } from './read-backups.ts';
+import { putCollector, unreadableDatabase } from './read-database.ts';
 import { readFolder, type Source } from './read-folder.ts';
 import type { Replay } from './replay/data-folder.ts';
 import type { Etcd } from './replay/find-etcd.ts';
-import { type Workplace, replay, ReplayFailed } from './replay/replay.ts';
+import { EtcdExited, type Workplace, replay, ReplayFailed } from './replay/replay.ts';
 import { saveBackup } from './save-backup.ts';
 
 export interface Surroundings {
@@ -27,7 +29,7 @@ export interface Surroundings {
 }
 
 /** What was read, and what follows from it. */
-export interface Examined extends Evidence {
+export interface Examined extends Evidence, FoundBackups {
   readonly judgement: Judgement;
 }
 
@@ -46,15 +48,28 @@ export async function examine(
   { warn, signal }: Pick<Surroundings, 'warn' | 'signal'>,
 ): Promise<Examined & AsyncDisposable> {
   const folders: Folder[] = [];
-  for (const source of sources) folders.push(await readFolder(source, signal));
+  const unread = sources.flatMap((source) => source.unread ?? []);
+  for (const source of sources) {
+    const folder = await readFolder(source, signal);
+    folders.push(folder);
+    if (folder.database !== unreadableDatabase) continue;
+    warn(`The disk cannot read the database of ${folder.name}. Copy it with \`ddrescue\`.`);
+    unread.push(`the database of ${folder.name}`);
+  }
   await using opened = new AsyncDisposableStack();
-  const backups = await readBackups(backupPlaces, folders, revision, warn, opened);
-  const judgement = judge({ folders, backups });
+  const found = await readBackups(backupPlaces, folders, revision, warn, opened);
+  const judgement = judge({ folders, backups: found.backups });
   const held = opened.move();
-  return { folders, backups, judgement, [Symbol.asyncDispose]: () => held.disposeAsync() };
+  return {
+    ...found,
+    folders,
+    unread: [...unread, ...found.unread],
+    judgement,
+    [Symbol.asyncDispose]: () => held.disposeAsync(),
+  };
 }
 
-/** Saves the best backup that can be rebuilt, or the one at the revision `until`. Throws exit code 1 if there is none. */
+/** Saves the best backup that can be rebuilt, or the one at the revision `until`. Throws if there is none. */
 export function rescue(
   examined: Examined,
   { to, until }: { readonly to: string; readonly until?: number | undefined },
@@ -62,8 +77,8 @@ export function rescue(
 ): Promise<Rescued> {
   const { routes, witnesses } = examined.judgement;
   const early = routes.filter(({ base }) => base.revision <= (until ?? Infinity));
-  if (routes.length > 0 && early.length === 0) throw tooEarly(routes, until);
-  return byFirstThatWorks(early, examined, surroundings, async (route, place) => {
+  if (routes.length > 0 && early.length === 0) throw tooEarly(routes, until, examined);
+  return byFirstThatWorks(early, examined, surroundings, async (route, place, hasExited) => {
     const past = until === undefined ? undefined : await readPast(route, place);
     const agreedRevision = past ? (await verify(past.path, route, witnesses)).agreedRevision : 0;
     const { path, applied } =
@@ -75,9 +90,11 @@ export function rescue(
     const isSettled = past !== undefined && isCommitted(applied, witnesses);
     // From a backup of before a restore, the entries would make other revisions than they did on the members.
     const isProven = agreedRevision > route.base.revision;
-    const doubts = [...route.doubts, ...doubtsAboutRelease(place.etcd, applied, summary)]
+    const newer = past ? [] : doubtsAboutNewer(examined, summary.revision);
+    const doubts = [...route.doubts, ...newer, ...doubtsAboutRelease(place.etcd, applied, summary)]
       .filter(({ code }) => !isSettled || !aboutTheEnd.has(code))
       .filter(({ code }) => !isProven || code !== 'unproven-backup');
+    if (hasExited && doubts.length > 0) doubts.push({ code: 'replay-failed' });
     surroundings.signal?.throwIfAborted();
     const result = { summary, applied, doubts, isPointInTime: past !== undefined };
     const saved = await saveBackup(result, examined, place.etcd.version, to);
@@ -114,36 +131,31 @@ export async function listDeletions(
   return summary;
 }
 
-/** Tries each database once, with the best log for it. */
+/** Tries each database once, with the best log for it. `hasExited`: etcd ended early on a route before this one. */
 async function byFirstThatWorks<T>(
   routes: readonly Route[],
-  { backups }: Evidence,
+  examined: Examined,
   { work, etcdFor, warn, signal }: Surroundings,
-  use: (route: Route, place: Workplace) => Promise<T>,
+  use: (route: Route, place: Workplace, hasExited: boolean) => Promise<T>,
 ): Promise<T> {
+  let hasExited = false;
   for (const route of routes) {
     if (routes.find(({ base }) => base === route.base) !== route) continue;
     const place = { etcd: await etcdFor(route), folder: join(work, 'replay'), signal };
     try {
       return await explained(
-        () => use(route, place),
+        () => use(route, place, hasExited),
         (reason) =>
           `Could not rebuild the data in ${work}: ${reason}. Check that its disk has room for a copy of the database and the log, or choose another with \`--to\`.`,
       );
     } catch (error) {
-      if (!(error instanceof ReplayFailed || error instanceof Damaged)) throw error;
-      const why = error instanceof Damaged ? error.detail : error.message;
+      if (![ReplayFailed, EtcdExited, Damaged].some((kind) => error instanceof kind)) throw error;
+      hasExited ||= error instanceof EtcdExited;
+      const why = error instanceof Damaged ? error.detail : messageOf(error);
       warn(`The replay from ${route.base.name || 'an empty database'} failed: ${why}`);
     }
   }
-  const next = backups[0]
-    ? `What is left is the backup ${backups[0].name}: restore that.`
-    : 'Name a backup with `--backup`, or the folders of more members.';
-  const why =
-    routes.length > 0
-      ? 'every replay failed'
-      : 'no member has a usable database, and no log reaches back to a backup';
-  throw new DrillError(`Nothing can be saved: ${why}. ${next}`, exitCode.violated);
+  throw nothingSaved(examined, { hasRoutes: routes.length > 0, hasExited });
 }
 
 /**
@@ -169,10 +181,14 @@ async function verify(
   return { summary, agreedRevision: Math.max(0, ...newest.map(({ revision }) => revision)) };
 }
 
-function tooEarly(routes: readonly Route[], until: number | undefined): DrillError {
+function tooEarly(
+  routes: readonly Route[],
+  until: number | undefined,
+  { unread }: Examined,
+): DrillError {
   const oldest = Math.min(...routes.map(({ base }) => base.revision));
   return new DrillError(
-    `The oldest database that the logs reach is at revision ${count(oldest)}, after \`--until ${until}\`. Name an older backup with \`--backup\`. If the cluster runs and has not compacted that revision, use \`drill recover\`.`,
-    exitCode.violated,
+    `The oldest database that was read and that the logs reach is at revision ${count(oldest)}, after \`--until ${until}\`. Name an older backup with \`--backup\`. If the cluster runs and has not compacted that revision, use \`drill recover\`.`,
+    unread.length > 0 ? exitCode.couldNotRun : exitCode.violated,
   );
 }

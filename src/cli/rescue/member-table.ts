@@ -1,4 +1,5 @@
 import { basename } from 'node:path';
+import type { Copied } from '../../backup/rescue/copy-cluster.ts';
 import { type Folder, isIntact, lastOf, type Log } from '../../backup/rescue/evidence.ts';
 import type { Judgement } from '../../backup/rescue/judge/judge.ts';
 import type { Standing } from '../../backup/rescue/judge/standing.ts';
@@ -18,17 +19,18 @@ export interface Row {
 
 export function memberRows(
   { folders, backups, judgement }: Examined,
-  states?: ReadonlyMap<string, string>,
+  copies: readonly Copied[],
 ): Row[] {
   const members = folders.map(({ name, database, log }): Row => {
     const standing = judgement.standings.get(name) ?? 'missing';
-    const state = states?.get(name);
+    const { state, unread } = copies.find((copy) => copy.name === name) ?? {};
+    const noLog = state === 'unreachable' ? 'not read' : 'missing';
     return {
       name,
       ...(state && { state }),
       standing,
-      database: databaseText(database, judgement),
-      log: log ? logText(log, standing, judgement) : 'missing',
+      database: unread ? 'not read' : databaseText(database, judgement),
+      log: log ? logText(log, standing, judgement) : noLog,
     };
   });
   const others = backups.map((backup) => ({
@@ -71,12 +73,20 @@ function logText(log: Log, standing: Standing, { voters }: Judgement): string {
 }
 
 /** Backups come below the table, because their names are long. */
-export function tableLines(rows: readonly Row[]): string[] {
+export function tableLines(rows: readonly Row[], { logsBegin }: Judgement): string[] {
   const backups = rows.filter(({ standing }) => standing === undefined);
   return [
     ...columnLines(rows.filter((row) => !backups.includes(row))),
     ...backups.map(({ name, database }) => `  The backup ${name}: ${database}`),
+    ...(logsBegin ? [`  The logs reach back to ${beginText(logsBegin)}.`] : []),
   ];
+}
+
+function beginText({ index, origin }: NonNullable<Judgement['logsBegin']>): string {
+  if (origin === 'empty') return 'a start on empty disks, and know of no write before that';
+  return origin === 'restored'
+    ? 'the restore with which the cluster began'
+    : `entry ${count(index)}`;
 }
 
 function columnLines(rows: readonly Row[]): string[] {

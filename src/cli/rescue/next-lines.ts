@@ -1,5 +1,8 @@
+import { basename } from 'node:path';
+import minorOf from 'semver/functions/minor.js';
 import type { Copied } from '../../backup/rescue/copy-cluster.ts';
 import { startable } from '../../backup/rescue/judge/startable.ts';
+import { minorFor } from '../../backup/rescue/replay/find-etcd.ts';
 import type { Examined, Rescued } from '../../backup/rescue/rescue.ts';
 import { isPointInTime } from '../../backup/take/manifest.ts';
 import { advice } from '../../lib/advice.ts';
@@ -18,19 +21,34 @@ export function nextLines(
       `Next: write back deleted keys with ${advice`recover --from ${path} --prefix PREFIX --on ${on}`},`,
       `  or take the whole cluster back with ${restore}`,
     ];
+  if (examined.folders.some(({ name }) => isSetAside(name)))
+    return [
+      `This is the data from before a restore. Next: write back the keys that the cluster lacks with`,
+      `  ${advice`recover --from ${path} --prefix PREFIX --other-cluster --on ${on}`}`,
+    ];
+  const serving = copies.filter(({ answers }) => answers).map(({ name }) => name);
   // The copy of a running member says little about it, and a restore would drop what it acknowledges meanwhile.
-  if (copies.filter(({ answers }) => answers).length > copies.length / 2)
+  if (serving.length > copies.length / 2)
     return [
       `Most members answer, so the cluster may need no restore. Next: ${advice`diagnose --on ${on}`}`,
     ];
-  const better = doubts.find((doubt) => doubt.code === 'other-backup');
+  const [better] = doubts
+    .filter((doubt) => doubt.code === 'other-backup')
+    .toSorted((a, b) => b.revision - a.revision);
   if (better && better.revision > manifest.revision)
     return [`Next, if you find nothing better: ${advice`restore ${better.path} --on ${on}`}`];
-  const { sound, broken, isMajority } = startable(examined);
+  const { sound, broken, isMajority } = startable(examined, serving);
   // Members that start apply their logs with their own release.
   if (doubts.some(({ code }) => code !== 'other-release' || !isMajority))
     return [`Next, if you find nothing better: ${restore}`];
   if (!isMajority) return [`Next: ${restore}`];
+  const minor = Math.max(0, ...examined.judgement.routes.map(minorFor));
+  const outdated = copies.filter(({ release }) => release && minorOf(release.version) < minor);
+  if (outdated.length > 0)
+    return [
+      `The data is whole, but it is that of etcd 3.${minor}, and the older etcd of ${nameList(outdated)} does not start on it.`,
+      `Next: install etcd 3.${minor} there and start the members, or ${restore}`,
+    ];
   const moved = copies.filter(({ name, member }) => {
     const stored = manifest.members.find((each) => each.name === name)?.peerUrls;
     return stored && member && !stored.some((url) => member.peerUrls.includes(url));
@@ -42,16 +60,19 @@ export function nextLines(
     ];
   return [
     `The cluster needs no restore: the files of ${listed(sound)} are whole.`,
-    `Next: start them, with the same addresses as before.`,
+    `Next: start them, with ${minor > 0 ? `etcd 3.${minor} and ` : ''}the same addresses as before.`,
     ...replaceLines(broken, copies, on),
   ];
 }
 
-/** An unreachable member may be sound. */
+/** A restore keeps the old data of each member in such a folder. */
+const isSetAside = (folder: string): boolean => basename(folder).startsWith('member.before-');
+
+/** A member whose files were not read may be sound. */
 function replaceLines(broken: readonly string[], copies: readonly Copied[], on: string): string[] {
   const [first] = broken;
   if (first === undefined) return [];
-  const isKnown = copies.every(({ state }) => state !== 'unreachable') && copies.length > 0;
+  const isKnown = copies.every(({ unread }) => unread === undefined) && copies.length > 0;
   const replace = advice`replace ${first} --on ${on}`;
   const keep = isKnown
     ? `Keep ${listed(broken)} stopped.`

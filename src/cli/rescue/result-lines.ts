@@ -54,6 +54,10 @@ function doubtText(doubt: Doubt): string {
       return `Writes may be missing: ${doubt.name} voted after it had lost its disk, and the new leader dropped entries of ${listed(doubt.others)}. Compare with a rescue from only those folders.`;
     case 'other-backup':
       return `The members' files do not lead up to the backup ${doubt.path} (revision ${count(doubt.revision)}): they are outdated, or the cluster began anew. That backup may be the better one.`;
+    case 'newer-database':
+      return `Writes may be missing: the database of ${doubt.name} is at the higher revision ${count(doubt.revision)}. To save that database, rescue a copy of its folder alone, without \`wal\`.`;
+    case 'replay-failed':
+      return 'The files may have more: etcd ended early in another replay. If the warning names a cause on this machine, remove it and run the command again.';
     case 'differs-from-log':
       return `Values may be wrong: the database of ${doubt.name} has a write that the log lacks. Add a backup with \`--backup\`, or more members.`;
     case 'databases-differ':

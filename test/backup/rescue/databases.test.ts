@@ -7,6 +7,14 @@ import { putCollector } from '../../../src/backup/rescue/read-database.ts';
 /** Where `drill restore` starts a cluster. */
 const revision = 3_200_000_000_001;
 
+const members = ['1', '2', '3'].map((id) => ({
+  id,
+  name: id,
+  peerUrls: [],
+  clientUrls: [],
+  isLearner: false,
+}));
+
 /** One transaction has put these values. */
 function databaseWith(name: string, values: readonly string[]): Database {
   const { puts, visit } = putCollector();
@@ -22,7 +30,7 @@ function databaseWith(name: string, values: readonly string[]): Database {
     };
     visit({ revision, place, isTombstone: false, isNewest: true, kv });
   }
-  return { ...emptyDatabase, name, revision, puts };
+  return { ...emptyDatabase, name, revision, members, puts };
 }
 
 test.for([2, 5000])('the %i puts of a transaction are told apart after a restore', (puts) => {

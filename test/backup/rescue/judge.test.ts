@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import type { Database, Folder } from '../../../src/backup/rescue/evidence.ts';
 import { emptyDatabase, judge, reachOf } from '../../../src/backup/rescue/judge/judge.ts';
+import { doubtsAboutNewer } from '../../../src/backup/rescue/judge/newer-data.ts';
 import { startable } from '../../../src/backup/rescue/judge/startable.ts';
 import { forEachEntry } from '../../../src/backup/rescue/replay/entries.ts';
 import { hashOfPut, requestOf } from '../../../src/backup/rescue/wal/entry.ts';
@@ -300,6 +301,42 @@ describe('a database', () => {
     expect((await judged([one, two])).doubts).toEqual(['databases-differ']);
   });
 
+  test('is outvoted only by a majority of the voters, or by a backup', async () => {
+    const more = [4, 5].map((id) => ({
+      id: `${id}`,
+      name: `m${id}`,
+      peerUrls: [],
+      clientUrls: [],
+      isLearner: false,
+    }));
+    const members = [...databaseAt('', 0).members, ...more];
+    const ofFive = (id: number, entries = usual) =>
+      member(id, { after: 40, database: databaseAt(`m${id}`, 100, entries, { members }) });
+    const folders = [
+      ofFive(1, history(100, { 9: { data: put('key/9', 'flipped') } })),
+      ofFive(2),
+      ofFive(3),
+    ];
+    expect((await judged(folders)).doubts).toEqual(['databases-differ']);
+    expect(await judged(folders, backupAt(20))).toMatchObject({ base: 'm2', doubts: [] });
+  });
+
+  test('with a higher revision than the result is named, unless only a restore raised it', async () => {
+    const raised = databaseAt('m2', 50, usual, { index: 3, term: 1, revision: 3.2e12 });
+    const folders = [
+      await member(1),
+      await member(2, { to: 3, joined: 1, restored: true, database: raised }),
+    ];
+    expect(doubtsAboutNewer({ folders, backups: [] }, 100)).toEqual([]);
+    expect(doubtsAboutNewer({ folders, backups: [] }, 99)).toEqual([
+      { code: 'newer-database', name: 'm1', revision: 100 },
+    ]);
+    const earlier = backupAt(100, usual, { revision: 101 });
+    expect(doubtsAboutNewer({ folders, backups: [], earlier }, 100)).toEqual([
+      { code: 'other-backup', path: 'backup', revision: 101 },
+    ]);
+  });
+
   test('is applied up to damage in the only log, or from there on', async () => {
     expect(
       await judged([member(1, { damaged: 50, database: databaseAt('m1', 30) })]),
@@ -310,7 +347,7 @@ describe('a database', () => {
   });
 });
 
-describe('a second history is named, and the longer one saved', () => {
+describe('a second history is named, and the one with the newest data saved', () => {
   test.each([
     ['in the same term', { entries: history(20, {}, 'b') }, {}],
     ['in a later term', { entries: history(20, {}, 'b', 3) }, {}],
@@ -324,6 +361,18 @@ describe('a second history is named, and the longer one saved', () => {
       standings: 'other-history other-history whole',
     }),
   );
+
+  test('if the new one has a longer log than a cluster that was restored', async () => {
+    const [entries, anew] = [history(30), history(100, {}, 'b')];
+    const database = databaseAt('m3', 30, entries, { revision: 3.2e12 });
+    const pair = [1, 2].map((id) => member(id, { entries: anew }));
+    expect(await judged([...pair, member(3, { entries, restored: true, database })])).toMatchObject(
+      {
+        base: 'm3',
+        standings: 'other-history other-history whole',
+      },
+    );
+  });
 
   test('if nothing is left of the first, but a member never started in the second', async () => {
     const among = async (...ids: number[]) =>
@@ -431,6 +480,27 @@ test('a member starts from its files unless its database is behind its snapshot'
     broken: ['m3'],
     isMajority: true,
   });
+});
+
+test('a member whose log has lost its beginning starts only with an intact `*.snap` file', async () => {
+  const rotatedLog = await member(1, { after: 40 });
+  const soundWith = (folder: Folder, serving?: string[]) => {
+    const evidence = { folders: [folder], backups: [] };
+    return startable({ ...evidence, judgement: judge(evidence) }, serving).sound;
+  };
+  expect(soundWith({ ...rotatedLog, snapFiles: [] })).toEqual([]);
+  expect(soundWith({ ...rotatedLog, snapFiles: [20] })).toEqual([]);
+  expect(soundWith({ ...rotatedLog, snapFiles: [20, 41] })).toEqual(['m1']);
+  expect(soundWith(rotatedLog, ['m1'])).toEqual(['m1']);
+  expect(soundWith({ ...(await member(1)), snapFiles: [] })).toEqual(['m1']);
+});
+
+test('the beginning of the logs is told', async () => {
+  const beginOf = async (shape: Shape) =>
+    judge({ folders: [await member(1, shape)], backups: [] }).logsBegin;
+  expect(await beginOf({})).toEqual({ index: 1, origin: 'empty' });
+  expect(await beginOf({ restored: true })).toEqual({ index: 1, origin: 'restored' });
+  expect(await beginOf({ after: 40 })).toEqual({ index: 41, origin: undefined });
 });
 
 /** Leaders come and go, and each reaches some members with some of its entries. */

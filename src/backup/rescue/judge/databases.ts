@@ -1,3 +1,4 @@
+import { agreementOf } from '../../../diagnosis/data/agreement.ts';
 import { type Database, isRestored, type Log } from '../evidence.ts';
 import { type Chain, termIn } from './chain.ts';
 
@@ -28,7 +29,7 @@ export const beginsEmpty = (chain: Chain, logs: readonly Log[]): boolean =>
   originOf(chain, logs) === 'empty';
 
 /** Unknown if damage ends the first stretch so early that it could hide the mark of a restore. */
-function originOf(chain: Chain, logs: readonly Log[]): LoggedPuts['origin'] {
+export function originOf(chain: Chain, logs: readonly Log[]): LoggedPuts['origin'] {
   const first = chain[0]?.stretch;
   if (first?.first !== 1) return undefined;
   if (logs.some(isRestored)) return 'restored';
@@ -111,7 +112,7 @@ const neighbors = 16;
 
 /**
  * The first revision at which another database has another put, and nothing decides for this one: not a checksum,
- * not the log, and no third database. The values in a member's database have no checksum.
+ * not the log, and no majority of the voters. The values in a member's database have no checksum.
  */
 export function disputeOf(
   database: Database,
@@ -122,11 +123,25 @@ export function disputeOf(
   for (const rival of others.filter(({ isBackup }) => isBackup || !database.isBackup))
     for (const { revision, place, own, other } of sharedPuts(database, rival)) {
       if (own === other || (logged.has(own) && !logged.has(other))) continue;
-      const isOutvoted =
-        !rival.isBackup && others.some((third) => putAt(third, revision, place) === own);
-      if (!isOutvoted) return { other: rival.name, revision };
+      const putOf = (each: Database): number | undefined => putAt(each, revision, place);
+      if (rival.isBackup || !isConfirmed(database, all, putOf))
+        return { other: rival.name, revision };
     }
   return undefined;
+}
+
+/** Whether a backup has the same put as this database, or the members decide for it as they do in `diagnose`. */
+function isConfirmed(
+  database: Database,
+  all: readonly Database[],
+  putOf: (database: Database) => number | undefined,
+): boolean {
+  const differ = (one: Database, other: Database): boolean => putOf(one) !== putOf(other);
+  if (all.some((each) => each.isBackup && !differ(each, database))) return true;
+  const copies = all.filter((each) => !each.isBackup && putOf(each) !== undefined);
+  const voters = database.members.filter(({ isLearner }) => !isLearner).length;
+  const { kind, majority } = agreementOf(copies, { voters, differ });
+  return kind === 'odd' && majority.includes(database);
 }
 
 /** The hashes of the puts at the revisions that both databases have, newest first. */

@@ -15,6 +15,10 @@ export type Doubt =
   /** A member without its log helped to elect a leader that dropped entries of `others`. */
   | { readonly code: 'blind-vote'; readonly name: string; readonly others: readonly string[] }
   | { readonly code: 'other-backup'; readonly path: string; readonly revision: number }
+  /** A database of this member has a higher revision than the result. */
+  | { readonly code: 'newer-database'; readonly name: string; readonly revision: number }
+  /** etcd ended early on a route that promised more. */
+  | { readonly code: 'replay-failed' }
   | { readonly code: 'differs-from-log' | 'unproven-backup'; readonly name: string }
   | {
       readonly code: 'databases-differ';

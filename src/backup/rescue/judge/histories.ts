@@ -1,4 +1,5 @@
-import { type Folder, isRestored, lastOf, type Log, type Stretch } from '../evidence.ts';
+import { type Progress, withNewestData } from '../../../diagnosis/data/newest.ts';
+import { type Folder, isIntact, isRestored, lastOf, type Log, type Stretch } from '../evidence.ts';
 import { type Chain, chainTo, endOf, isLinked, newestFirst, relate } from './chain.ts';
 
 export type Logged = Folder & { readonly log: Log };
@@ -12,8 +13,26 @@ export interface History {
   readonly chain: Chain;
 }
 
-/** Sorts logs into histories, the longest first. A cluster that began anew, or was forced to, has a second one. */
+/**
+ * Sorts logs into histories. A cluster that began anew, or was forced to, has a second one. The first has the newest
+ * data, as in `diagnose`; if a history has no database that tells, it is the longest.
+ */
 export function historiesOf(folders: readonly Logged[]): History[] {
+  const histories = split(folders).toSorted((a, b) => endOf(b.chain) - endOf(a.chain));
+  const told = histories.map((history) => ({ history, status: progressOf(history) }));
+  const [newest] = told.every(({ status }) => status) ? withNewestData(told) : [];
+  if (newest === undefined) return histories;
+  return [newest.history, ...histories.filter((history) => history !== newest.history)];
+}
+
+/** A database lags behind its log, in which each later entry may add a revision. */
+function progressOf({ folders, chain }: History): Progress | undefined {
+  const databases = folders.map(({ database }) => database).filter(isIntact);
+  const newest = withNewestData(databases.map((status) => ({ status })))[0]?.status;
+  return newest && { revision: newest.revision + Math.max(0, endOf(chain) - newest.index) };
+}
+
+function split(folders: readonly Logged[]): History[] {
   const [best] = stretchesOf(folders);
   const owner = best && folders.find(({ log }) => log.stretches.includes(best));
   if (!best || !owner) return [];
@@ -35,8 +54,7 @@ export function historiesOf(folders: readonly Logged[]): History[] {
     ({ log }) => !isRestored(log) || isLinked(log, longest),
   );
   const history = { folders: own, clusterId, stretches: stretchesOf(own), chain: chainOf(own) };
-  const others = historiesOf(folders.filter((folder) => !own.includes(folder)));
-  return [history, ...others].toSorted((a, b) => endOf(b.chain) - endOf(a.chain));
+  return [history, ...split(folders.filter((folder) => !own.includes(folder)))];
 }
 
 const stretchesOf = (folders: readonly Logged[]): Stretch[] =>

@@ -9,7 +9,16 @@ import {
   type Log,
 } from '../evidence.ts';
 import { between, type Chain, chainTo, endOf, newestFirst } from './chain.ts';
-import { beginsEmpty, disputeOf, type Fit, fitOf, loggedPuts, sharedPuts } from './databases.ts';
+import {
+  beginsEmpty,
+  disputeOf,
+  type Fit,
+  fitOf,
+  loggedPuts,
+  type LoggedPuts,
+  originOf,
+  sharedPuts,
+} from './databases.ts';
 import type { Doubt } from './doubt.ts';
 import { doubtsAboutEmptyDisks } from './empty-disks.ts';
 import { historiesOf, type History, type Logged } from './histories.ts';
@@ -34,6 +43,8 @@ export interface Judgement {
   /** The ids of the voters at the end of the log, and how many of their logs are whole. */
   readonly voters: readonly string[];
   readonly read: number;
+  /** The first entry of the best log, and how the cluster began if that is its first. Absent without a log. */
+  readonly logsBegin?: { readonly index: number; readonly origin: LoggedPuts['origin'] };
 }
 
 /**
@@ -91,8 +102,9 @@ export function judge({ folders, backups }: Evidence): Judgement {
     }))
     .toSorted(bestFirst);
   const voters = sets.at(-1) ?? [];
-  const { clusterId } = history;
-  return { standings, routes, witnesses, clusterId, voters, read: readOf(voters) };
+  const { clusterId, chain } = history;
+  const begin = chain[0] && { logsBegin: { index: chain[0].from, origin: originOf(chain, logs) } };
+  return { standings, routes, witnesses, clusterId, voters, read: readOf(voters), ...begin };
 }
 
 const noHistory: History = { folders: [], clusterId: '', stretches: [], chain: [] };

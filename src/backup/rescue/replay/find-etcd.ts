@@ -1,5 +1,4 @@
 import minorOf from 'semver/functions/minor.js';
-import type { MemberDescription } from '../../../cluster/external/describe/description.ts';
 import { findEngine } from '../../../docker/connect-engine.ts';
 import type { Announce, Engine, EtcdImage } from '../../../docker/engine.ts';
 import { findPublishedImage, resolveEtcdImage } from '../../../docker/images/resolve-etcd-image.ts';
@@ -9,7 +8,7 @@ import { DrillError } from '../../../lib/errors.ts';
 import { imageOfMinor } from '../../rehearse/image-of-minor.ts';
 import { listedIn } from '../judge/chain.ts';
 import type { Replay } from './data-folder.ts';
-import { ownRelease, type Release, versionLine } from './own-release.ts';
+import { type Release, versionLine } from './own-release.ts';
 
 /** The etcd that applies entries: a program of this machine, or an image. */
 export type Etcd = (
@@ -25,10 +24,9 @@ export interface EtcdChoice {
   /** As in `--etcd`. */
   readonly image?: string | undefined;
   readonly program?: string | undefined;
-  /** Those that were read with `--on`. */
-  readonly members: readonly MemberDescription[];
+  /** Of the members that were read with `--on`. */
+  readonly releases: readonly Release[];
   readonly announce: Announce;
-  readonly warn: (message: string) => void;
 }
 
 /**
@@ -41,7 +39,9 @@ export async function findEtcd(replay: Replay, choice: EtcdChoice): Promise<Etcd
   if (program !== undefined) return requireRecent(await programAt(program), minor);
   const local = image === undefined ? await programInPath(minor) : undefined;
   const own =
-    image === undefined ? await ownRelease(choice.members, minor, choice.warn) : undefined;
+    image === undefined
+      ? choice.releases.find(({ version }) => minorOf(version) === minor)
+      : undefined;
   if (local && own?.version === local.version) return local;
   if (local && own === undefined) return { ...local, isGuess: true };
   const found = await findEngine({ env: process.env });
@@ -59,7 +59,7 @@ export async function findEtcd(replay: Replay, choice: EtcdChoice): Promise<Etcd
 }
 
 /** The lowest minor version that reads the database and all entries; 0 if they do not tell. */
-function minorFor({ base, entries }: Replay): number {
+export function minorFor({ base, entries }: Replay): number {
   const later = listedIn(entries, ({ notices }) => notices).map(({ version }) => version ?? '');
   const versions = [base.version, base.clusterVersion, ...later].filter(Boolean);
   return Math.max(0, ...versions.map((version) => minorOf(version)));

@@ -1,10 +1,9 @@
-import minorOf from 'semver/functions/minor.js';
 import type { MemberDescription } from '../../../cluster/external/describe/description.ts';
 import { openHostShell } from '../../../cluster/external/ssh.ts';
 import { connectEngine } from '../../../docker/connect-engine.ts';
 import { probeEtcdVersion } from '../../../docker/images/probe-etcd-version.ts';
 import { quoted } from '../../../lib/advice.ts';
-import { DrillError } from '../../../lib/errors.ts';
+import { DrillError, ifForUser } from '../../../lib/errors.ts';
 
 /** What a member runs. `image` is on the Docker Engine of this machine. */
 export interface Release {
@@ -12,23 +11,15 @@ export interface Release {
   readonly image?: string;
 }
 
-/** The release of the first member that has this minor version, and tells. */
-export async function ownRelease(
-  members: readonly MemberDescription[],
-  minor: number,
+/** Undefined, after a warning, if the member does not tell. */
+export const ownRelease = (
+  member: MemberDescription,
   warn: (message: string) => void,
-): Promise<Release | undefined> {
-  for (const member of members) {
-    try {
-      const release = await releaseOf(member);
-      if (minorOf(release.version) === minor) return release;
-    } catch (error) {
-      if (!(error instanceof DrillError)) throw error;
-      warn(`The release of ${member.name} is unknown: ${error.message}`);
-    }
-  }
-  return undefined;
-}
+): Promise<Release | undefined> =>
+  releaseOf(member).catch((error: unknown) => {
+    warn(`The release of ${member.name} is unknown: ${ifForUser(error).message}`);
+    return undefined;
+  });
 
 async function releaseOf({ runner, program }: MemberDescription): Promise<Release> {
   if (runner.kind === 'container') {

@@ -1,7 +1,6 @@
-import { existsSync } from 'node:fs';
-import { rm } from 'node:fs/promises';
+import { rm, statfs } from 'node:fs/promises';
 import { DrillError } from '../../../lib/errors.ts';
-import { cutText } from '../../../lib/format.ts';
+import { bytes, cutText } from '../../../lib/format.ts';
 import {
   databaseIn,
   removalIndexOf,
@@ -11,7 +10,7 @@ import {
 } from './data-folder.ts';
 import type { Etcd } from './find-etcd.ts';
 import { isReplayed } from './guest.ts';
-import { runEtcd } from './run-etcd.ts';
+import { runEtcd, signalled } from './run-etcd.ts';
 
 /** Where and with what entries are applied. */
 export interface Workplace {
@@ -21,8 +20,11 @@ export interface Workplace {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** etcd did not get to the end of the entries, perhaps because of damage that only it notices. */
+/** The result is wrong, so the database or the log that it was made from is unusable. */
 export class ReplayFailed extends DrillError {}
+
+/** etcd did not get to the end of the entries. The cause may be damage that only it notices, or this machine. */
+export class EtcdExited extends DrillError {}
 
 /** Lets etcd apply entries to a copy of a database, and returns the path of that copy. */
 export async function replay(what: Replay, { etcd, folder, signal }: Workplace): Promise<string> {
@@ -30,12 +32,39 @@ export async function replay(what: Replay, { etcd, folder, signal }: Workplace):
   await writeDataFolder(folder, what);
   const learners = what.base.members.filter(({ isLearner }) => isLearner).length;
   const { status, output } = await runEtcd(etcd, { folder, learners, signal });
+  if (status > signalled)
+    throw new DrillError(
+      `The etcd of the replay was killed by signal ${status - signalled}, so nothing was saved. The files of the members are unchanged. Check whether this machine ran out of memory, and run the command again.`,
+    );
   const path = databaseIn(folder);
-  // Its status says nothing: a member that stops before it has served may end with 0 or 1.
-  if (!existsSync(path) || !isReplayed({ path, index: removalIndexOf(what) }))
-    throw new ReplayFailed(`etcd ${etcd.version} exited with ${status}: ${lastWords(output)}`);
+  // A lower status says nothing: a member that stops before it has served may end with 0 or 1.
+  if (!hasAllEntries(path, what)) {
+    await requireRoom(folder);
+    throw new EtcdExited(`etcd ${etcd.version} exited with ${status}: ${lastWords(output)}`);
+  }
   await trimDatabase(path);
   return path;
+}
+
+function hasAllEntries(path: string, what: Replay): boolean {
+  try {
+    return isReplayed({ path, index: removalIndexOf(what) });
+  } catch (error) {
+    // An etcd that ends early may leave a database that is missing or half written.
+    if (error instanceof DrillError) return false;
+    throw error;
+  }
+}
+
+/** etcd allocates two log files of 64 MB. */
+const leastFreeBytes = 128_000_000;
+
+async function requireRoom(folder: string): Promise<void> {
+  const { bavail, bsize } = await statfs(folder);
+  if (bavail * bsize >= leastFreeBytes) return;
+  throw new DrillError(
+    `The disk of ${folder} filled up during the replay: ${bytes(bavail * bsize)} are free. Nothing was saved, and the files of the members are unchanged. Make room there, or name another folder with \`--to\`.`,
+  );
 }
 
 function lastWords(output: string): string {

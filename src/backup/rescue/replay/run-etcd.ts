@@ -1,5 +1,8 @@
+import { constants } from 'node:os';
 import { resolve } from 'node:path';
 import { execa } from 'execa';
+import { docker } from '../../../docker/docker-errors.ts';
+import type { Engine } from '../../../docker/engine.ts';
 import { saveFiles, tarOf } from '../../../docker/folder-tar.ts';
 import { type OneShot, type OneShotEnd, runOnce } from '../../../docker/run-once.ts';
 import { databaseIn } from './data-folder.ts';
@@ -13,29 +16,46 @@ export interface Run {
   readonly signal?: AbortSignal | undefined;
 }
 
+/** After a signal, the status is this plus its number, as in a shell. */
+export const signalled = 128;
+
 /** Runs etcd in a data folder until it exits. It listens only on sockets in that folder. */
 export async function runEtcd(etcd: Etcd, run: Run): Promise<OneShotEnd> {
-  const { folder, signal } = run;
-  const settings = settingsOf(run);
-  if (etcd.kind === 'program') {
-    const program = etcd.path.includes('/') ? resolve(etcd.path) : etcd.path;
-    const { exitCode, stderr } = await execa(program, {
-      cwd: folder,
-      // The variables of a real member must not reach it.
-      extendEnv: false,
-      env: { PATH: process.env['PATH'] ?? '', ...settings },
-      reject: false,
-      timeout: withinMs,
-      ...(signal && { cancelSignal: signal }),
-    });
-    signal?.throwIfAborted();
-    return { status: exitCode ?? -1, output: stderr };
+  try {
+    return etcd.kind === 'program'
+      ? await runProgram(etcd.path, run)
+      : await docker(etcd.engine, 'run etcd for the replay', () => runImage(etcd, run));
+  } finally {
+    run.signal?.throwIfAborted();
   }
-  const { engine, reference } = etcd;
+}
+
+async function runProgram(path: string, run: Run): Promise<OneShotEnd> {
+  const { exitCode, signal, stderr } = await execa(path.includes('/') ? resolve(path) : path, {
+    cwd: run.folder,
+    // The variables of a real member must not reach it.
+    extendEnv: false,
+    env: { PATH: process.env['PATH'] ?? '', ...settingsOf(run) },
+    reject: false,
+    timeout: withinMs,
+    ...(run.signal && { cancelSignal: run.signal }),
+  });
+  const status = signal ? signalled + constants.signals[signal] : (exitCode ?? -1);
+  return { status, output: stderr };
+}
+
+async function runImage(
+  { engine, reference }: { readonly engine: Engine; readonly reference: string },
+  run: Run,
+): Promise<OneShotEnd> {
+  const { folder, signal } = run;
   // The image of a member may contain its settings. etcd ignores empty ones.
   const { Env: built } = (await engine.docker.getImage(reference).inspect()).Config;
   const cleared = (built ?? []).flatMap((each) => /^ETCD_\w+/.exec(each) ?? []);
-  const variables = { ...Object.fromEntries(cleared.map((name) => [name, ''])), ...settings };
+  const variables = {
+    ...Object.fromEntries(cleared.map((name) => [name, ''])),
+    ...settingsOf(run),
+  };
   return runOnce(engine, {
     image: reference,
     command: ['etcd'],
