@@ -1,15 +1,19 @@
 import { type Agent, Agent as HttpAgent } from 'node:http';
 import { Agent as HttpsAgent } from 'node:https';
 import type Docker from 'dockerode';
+import { usualDeadlines, withDeadlines } from './deadlines.ts';
 import type { Endpoint } from './endpoint.ts';
 import { SshAgent } from './ssh-agent.ts';
 
 /** A Docker API client for an endpoint; it connects with the first request. */
-export async function createDockerClient(endpoint: Endpoint): Promise<Docker> {
+export async function createDockerClient(
+  endpoint: Endpoint,
+  deadlines = usualDeadlines,
+): Promise<Docker> {
   // Imported lazily: it takes 180 ms, and many commands need no engine.
   const { default: DockerClient } = await import('dockerode');
   const options: ClientOptions = { ...withoutEnvironment, ...clientOptions(endpoint) };
-  return new DockerClient(options);
+  return withDeadlines(new DockerClient(options), deadlines);
 }
 
 interface ClientOptions {

@@ -25,7 +25,8 @@ class SshConnection extends Duplex {
   constructor(destination: string) {
     super();
     // BatchMode: a password prompt would block forever, hidden by the run's output.
-    const options = ['-T', '-o', 'BatchMode=yes', '-o', 'ConnectTimeout=10'];
+    const settings = ['BatchMode=yes', 'ConnectTimeout=10', 'ServerAliveInterval=10'];
+    const options = ['-T', ...settings.flatMap((setting) => ['-o', setting])];
     this.#ssh = spawn('ssh', [...options, '--', destination, 'docker', 'system', 'dial-stdio']);
     let complaint = '';
     this.#ssh.stderr.setEncoding('utf8').on('data', (text: string) => (complaint += text));

@@ -29,9 +29,8 @@ export const runOnHost = (host: string, command: string): ChildProcess =>
 
 /** The address of a host in the configuration of `ssh`. */
 export async function addressOfHost(host: string): Promise<string> {
-  const { stdout } = await promisify(execFile)('ssh', ['-G', '--', host]).catch(() => ({
-    stdout: '',
-  }));
+  const asked = promisify(execFile)('ssh', ['-G', '--', host], { timeout: 10_000 });
+  const { stdout } = await asked.catch(() => ({ stdout: '' }));
   return /^hostname (.+)$/m.exec(stdout)?.[1] ?? host.replace(/^(ssh:\/\/)?([^@]*@)?|:\d+$/g, '');
 }
 

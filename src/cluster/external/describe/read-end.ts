@@ -1,8 +1,6 @@
-import { text } from 'node:stream/consumers';
-import { PassThrough } from 'node:stream';
-import { finished } from 'node:stream/promises';
 import { connectEngine } from '../../../docker/connect-engine.ts';
 import { docker, isGone } from '../../../docker/docker-errors.ts';
+import { readLastLog } from '../../../docker/read-log.ts';
 import { namesCause } from '../../../diagnosis/down/exit-causes.ts';
 import type { Exit, SilentMachine } from '../../../diagnosis/state/silent-member.ts';
 import { quoted } from '../../../lib/advice.ts';
@@ -84,16 +82,9 @@ async function ofContainer({ container: name }: Container, logFolder: string): P
   const engine = await connectEngine({ env: process.env });
   const container = engine.docker.getContainer(name);
   return docker(engine, `read the log of ${name}`, async () => {
-    const { State, Config } = await container.inspect();
-    const since = Math.max(0, Date.parse(State.StartedAt) / 1000);
-    const until = Date.now() / 1000;
-    // As a stream: the client parses a complete response that looks like JSON.
-    const options = { stdout: true, stderr: true, tail: lastLines, since, until };
-    const stream = await container.logs({ ...options, follow: true });
-    const output = new PassThrough();
-    if (Config.Tty) stream.pipe(output, { end: false });
-    else container.modem.demuxStream(stream, output, output);
-    const [log] = await Promise.all([text(output), finished(stream).finally(() => output.end())]);
+    const info = await container.inspect();
+    const { State } = info;
+    const log = await readLastLog(container, info, lastLines);
     const hasData = await container.infoArchive({ path: logFolder }).then(
       () => true,
       (error: unknown) => (isGone(error) ? false : Promise.reject(error)),

@@ -4,6 +4,7 @@ import { existsSync, mkdtempSync, readFileSync } from 'node:fs';
 import type { RequestOptions } from 'node:https';
 import { homedir, tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
 import { execa } from 'execa';
 import { quoted } from '../../../lib/advice.ts';
 import { codeOf, DrillError } from '../../../lib/errors.ts';
@@ -37,7 +38,8 @@ export const socketFolder = remembered((): string => {
   return folder;
 });
 
-const hasOnlyServiceAccount = (): boolean =>
+/** drill runs in a pod, and has no kubeconfig. */
+export const hasOnlyServiceAccount = (): boolean =>
   process.env['KUBERNETES_SERVICE_HOST'] !== undefined &&
   !process.env['KUBECONFIG'] &&
   !existsSync(join(homedir(), '.kube/config'));
@@ -62,7 +64,8 @@ async function startProxy(context: string | undefined): Promise<ApiServer> {
   const flags = [...contextFlag(context), '--unix-socket', socketPath, '--append-server-path'];
   const script = 'kubectl proxy "$@" </dev/null & exec >&-; read -r _; kill $!';
   const { stdout } = untilDrillEnds(script, flags);
-  const [greeting] = await Promise.race([once(stdout, 'data'), once(stdout, 'end')]);
+  const late = pause(kubectlWithinMs(), [], { ref: false });
+  const [greeting] = await Promise.race([once(stdout, 'data'), once(stdout, 'end'), late]);
   if (greeting === undefined)
     throw new DrillError(`\`kubectl proxy\` did not start. Try ${asCommand(['proxy', ...flags])}.`);
   return () => ({ socketPath });
@@ -75,17 +78,21 @@ const untilDrillEnds = (script: string, words: readonly string[]) =>
     stdio: ['pipe', 'pipe', 'ignore'],
   });
 
+/** On a terminal, a plugin may wait for the user to log in. */
+const kubectlWithinMs = (): number => (process.stdin.isTTY ? 300_000 : 60_000);
+
 async function runKubectl(words: readonly string[]): Promise<string> {
   const result = await execa('kubectl', words, {
     stdin: 'inherit',
     stderr: 'inherit',
     reject: false,
+    timeout: kubectlWithinMs(),
   });
   if (!result.failed) return result.stdout;
   throw new DrillError(
     codeOf(result) === 'ENOENT'
       ? 'drill reaches pods with `kubectl`, which is not installed. Install it, or add it to PATH.'
-      : `${asCommand(words)} failed. Check your kubeconfig and its context, and log in.`,
+      : `${asCommand(words)} ${result.timedOut ? 'did not finish in time' : 'failed'}. Check your kubeconfig and its context, and log in.`,
   );
 }
 

@@ -36,8 +36,10 @@ export class ApiError extends DrillError {
 interface Request {
   readonly method?: 'POST' | 'PATCH' | 'DELETE';
   readonly body?: object;
-  /** Default: 20 s. */
-  readonly signal?: AbortSignal;
+  /** For the whole answer. */
+  readonly withinMs?: number;
+  /** For an answer without an end, such as a log that is followed. The deadline is then for its beginning. */
+  readonly until?: AbortSignal;
 }
 
 export const pathIn = ({ namespace }: Namespace, resource: string): string =>
@@ -60,7 +62,7 @@ export async function ask<T>(where: Namespace, path: string, request?: Request):
 export async function send(
   { context }: Namespace,
   path: string,
-  { method, body, signal = AbortSignal.timeout(20_000) }: Request = {},
+  { method, body, withinMs = 20_000, until }: Request = {},
 ): Promise<IncomingMessage> {
   const server = (await apiServerOf(context))();
   const type = method === 'PATCH' ? 'strategic-merge-patch+json' : 'json';
@@ -72,11 +74,17 @@ export async function send(
     'content-length': Buffer.byteLength(payload),
   };
   const open = server.socketPath === undefined ? secureRequest : plainRequest;
+  const late = new AbortController();
+  const timer = setTimeout(() => late.abort(), withinMs).unref();
+  const signal = until ? AbortSignal.any([until, late.signal]) : late.signal;
   const sent = open({ ...server, path, method, headers, signal }).end(payload);
+  sent.once('close', () => clearTimeout(timer));
   const [response] = (await once(sent, 'response').catch(noAnswer)) as [IncomingMessage];
   const { statusCode = 0 } = response;
-  if (statusCode < 300) return response;
-  throw new ApiError(`Kubernetes says: ${await reasonIn(response)}.`, statusCode);
+  if (statusCode >= 300)
+    throw new ApiError(`Kubernetes says: ${await reasonIn(response)}.`, statusCode);
+  if (until) clearTimeout(timer);
+  return response;
 }
 
 export const readAnswer = (response: IncomingMessage): Promise<string> =>

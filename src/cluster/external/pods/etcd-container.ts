@@ -37,7 +37,7 @@ export async function readLog(
 ): Promise<string[]> {
   const query = new URLSearchParams({ container, ...options });
   const log = await send(pod, `${pathOf(pod)}/log?${query.toString()}`, {
-    signal: AbortSignal.timeout(10_000),
+    withinMs: 10_000,
   }).catch(ifStatus(400, 403));
   return log === undefined ? [] : (await readAnswer(log)).split('\n');
 }

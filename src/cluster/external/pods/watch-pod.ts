@@ -89,7 +89,7 @@ export const logOfPod =
   (where: PodName, container: string, from: 'start' | 'now', signal: AbortSignal): Output =>
   async (stdout) => {
     const query = `container=${container}&follow=true${from === 'now' ? '&tailLines=0' : ''}`;
-    const log = await send(where, `${pathOf(where)}/log?${query}`, { signal });
+    const log = await send(where, `${pathOf(where)}/log?${query}`, { until: signal });
     // It breaks when the run ends, or together with the forwards.
     log.on('error', () => undefined).pipe(stdout, { end: false });
     return log;
