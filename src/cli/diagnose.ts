@@ -101,7 +101,7 @@ async function examine(given: Flags): Promise<ClusterState | Diagnosis> {
   ]);
   const outage = outageOf(attendance, clusterFile, places.length);
   if (state instanceof DrillError) {
-    if (!showsOutage(attendance)) return diagnoseBroken(ifBroken(state));
+    if (!showsOutage(attendance)) return diagnoseBroken(ifBroken(state), outage.silent);
     if (outage.hasQuorum) warnings.write(`drill: Warning: ${state.message}\n`);
     return diagnoseOutage(outage);
   }

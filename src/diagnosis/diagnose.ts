@@ -1,6 +1,6 @@
 import { sentenceCase } from '../lib/format.ts';
 import type { BrokenCluster } from '../etcd/broken-cluster.ts';
-import { explainOutage, type Outage } from './down/explain-down.ts';
+import { explainDown, explainOutage, type Outage } from './down/explain-down.ts';
 import { type Gap, type Problem, remedyText } from './rule.ts';
 import { rules } from './rules.ts';
 import type { ClusterState } from './state.ts';
@@ -49,9 +49,15 @@ export function diagnose(state: ClusterState, names = ruleNames): Diagnosis {
   };
 }
 
-/** No rule has a state to judge. */
-export const diagnoseBroken = ({ why, remedy }: BrokenCluster): Diagnosis =>
-  onlyProblems([{ code: 'broken-cluster', severity: 'failure', why, remedy }]);
+/** No rule has a state to judge. The machines of `silent` members still tell about them. */
+export const diagnoseBroken = (
+  { why, remedy }: BrokenCluster,
+  silent: Outage['silent'] = [],
+): Diagnosis =>
+  onlyProblems([
+    { code: 'broken-cluster', severity: 'failure', why, remedy },
+    ...silent.map((member) => explainDown(member, { remedy: 'Repair the cluster first' })),
+  ]);
 
 /** The same if hosts or containers tell why members are down. */
 export const diagnoseOutage = (outage: Outage): Diagnosis => onlyProblems(explainOutage(outage));
