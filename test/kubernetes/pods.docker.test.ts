@@ -409,6 +409,7 @@ describe('with configuration files, parts of volumes and ordered pods', () => {
     });
     killed.signal('SIGKILL');
     await killed.ended;
+    expect(await perform('fault', 'heal', '--all', ...on)).not.toContain(': started');
     await perform(...restore);
     for (const pod of pods) expect(await valueOn(pod, '/shop/cart')).toBe('three apples');
   });

@@ -46,6 +46,18 @@ export async function findData(
     : { ...files, hasNoVolume: true };
 }
 
+/** The part of `findData` that holds whether or not etcd runs, and whatever has happened to its files. */
+export async function whyStopEmpties(
+  engine: Engine,
+  info: Docker.ContainerInspectInfo,
+  invocation: EtcdInvocation,
+): Promise<string | undefined> {
+  const unheld = await docker(engine, `inspect the volumes of ${info.Name.slice(1)}`, () =>
+    unheldVolumes(engine, info, [{ container: info.Id }]),
+  );
+  return whyEmptied(info, foldersOf(invocation), unheld);
+}
+
 function whyOpenFilesGo(
   info: Docker.ContainerInspectInfo,
   invocation: EtcdInvocation,
@@ -94,7 +106,7 @@ async function unheldVolumes(
   members: readonly Pick<Place, 'container'>[],
 ): Promise<string[]> {
   const isHolder = ({ Id, Names, Labels }: Docker.ContainerInfo): boolean =>
-    !['guest', 'probe'].includes(Labels[labels.kind] ?? '') &&
+    !['guest', 'probe', 'repair'].includes(Labels[labels.kind] ?? '') &&
     !members.some(
       ({ container }) => container && (Names.includes(`/${container}`) || Id.startsWith(container)),
     );

@@ -1,6 +1,7 @@
 import { quoted } from '../../lib/advice.ts';
 import { logFile, openFiles } from './etcd-settings.ts';
-import { boundUnitsOf, findKubelet, podFolders } from './host-service.ts';
+import { findKubelet, podFolders } from './control/static-pod.ts';
+import { boundUnitsOf } from './control/unit.ts';
 import { hostPrograms } from './limits.ts';
 import { etcdNames, replacedProgram } from './replaced-program.ts';
 

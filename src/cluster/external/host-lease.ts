@@ -3,7 +3,7 @@ import { eventually } from '../../lib/wait.ts';
 import { hostLeaseHolder, leaseAge, leaseTtlS } from '../leases/lease-holder.ts';
 import { revertNow } from '../leases/undo-scripts.ts';
 import type { Session } from '../session.ts';
-import { startLeftPods } from './host-service.ts';
+import { startLeftPods } from './control/static-pod.ts';
 
 /** The undo that starts a member again whenever it is down. It is registered without a fault, too. */
 export const standbyUndo = 'up';

@@ -3,6 +3,8 @@ import { isDeepStrictEqual } from 'node:util';
 import { parseDocument } from 'yaml';
 import { quoted } from '../../lib/advice.ts';
 import { settingOf } from '../../etcd/settings.ts';
+import { startStaticPod, stopStaticPod } from './control/static-pod.ts';
+import { startBoundUnits, startUnit, stopUnit } from './control/unit.ts';
 import type { HostEtcd } from './host-process.ts';
 import type { PodContainer } from './pod-log.ts';
 
@@ -28,41 +30,17 @@ export function serviceOf(etcd: HostEtcd): HostService | undefined {
 }
 
 function systemdUnit(name: string, etcd: HostEtcd): HostService {
-  const unit = quoted(name);
-  // systemd refuses units that started often. It stops bound units with etcd, but does not start them with it.
-  const start = `systemctl reset-failed ${unit} 2>/dev/null; systemctl start --no-block ${unit}`;
-  const startBound = `for unit in $(${stoppedWith(etcd)}); do
-  # A target would also start what somebody has stopped on purpose.
-  case $unit in *.target) mode=ignore-requirements ;; *) mode=replace ;; esac
-  systemctl reset-failed "$unit" 2>/dev/null; systemctl start --no-block --job-mode=$mode "$unit" || true
-done`;
+  const start = startUnit(name);
   // Needed even if systemd has already restarted etcd.
-  const thenBound = etcd.boundUnits?.length ? ` && ${startBound}` : '';
+  const thenBound = etcd.boundUnits?.length ? ` && ${startBoundUnits(stoppedWith(etcd))}` : '';
   return {
     name,
     start: `${start}${thenBound}`,
-    // Other units that only require this one stay as they are.
-    stop: `systemctl stop --job-mode=ignore-requirements ${unit}`,
-    revive: `isUp() { systemctl show -p ActiveState ${unit} | grep -qE '=(active|activating)$'; }
+    stop: stopUnit(name),
+    revive: `isUp() { systemctl show -p ActiveState ${quoted(name)} | grep -qE '=(active|activating)$'; }
 { isUp || { ${start}; sleep 2; isUp; }; }${thenBound}`,
   };
 }
-
-/** Shell function that prints the running units that are bound to a unit, and those that systemd stops with them. */
-export const boundUnitsOf = `bound_units() {
-  # systemctl quotes names with a backslash.
-  values() { systemctl show "$@" | sed 's/^[^=]*=//; s/"//g; s/\\\\\\\\/\\\\/g'; }
-  seen=" $1 "
-  set -- $(values -p BoundBy -- "$1")
-  while [ $# -gt 0 ]; do
-    each=$1; shift
-    case $seen in *" $each "*) continue ;; esac
-    seen="$seen$each "
-    systemctl -q is-active -- "$each" || continue
-    printf '%s\\n' "$each"
-    set -- "$@" $(values -p BoundBy -p RequiredBy -p RequisiteOf -p ConsistsOf -p PropagatesStopTo -- "$each")
-  done
-}`;
 
 /** Prints the bound units that are neither running nor starting, unless etcd never went down: then drill did not stop them. */
 export const stoppedWith = ({ boundUnits = [], pid = 0 }: HostEtcd): string =>
@@ -72,28 +50,11 @@ export const stoppedWith = ({ boundUnits = [], pid = 0 }: HostEtcd): string =>
   printf '%s\\n' "$unit"
 done`;
 
-/** The kubelet ignores files that start with a dot, so it stops the pod when its manifest gets such a name. */
-export const aside = '.stopped-by-drill.';
-
 function staticPod(manifest: string): HostService {
-  const [folder, file] = [dirname(manifest), basename(manifest)];
-  const start = bringBack(quoted(folder));
-  return {
-    name: `static pod ${file}`,
-    start,
-    stop: `mv ${quoted(manifest)} ${quoted(`${folder}/${aside}${file}`)}`,
-    revive: start,
-  };
+  const start = startStaticPod(manifest, 'fault');
+  const stop = stopStaticPod(manifest, 'fault');
+  return { name: `static pod ${basename(manifest)}`, start, stop, revive: start };
 }
-
-/** Gives the manifests in a folder their names back, unless somebody has written new ones. Takes words of the shell. */
-export const bringBack = (
-  folder: string,
-  file = '*',
-): string => `for aside in ${folder}/${aside}${file}; do
-  manifest=\${aside%/*}/\${aside##*/${aside}}
-  if [ -e "$manifest" ]; then rm -f "$aside"; elif [ -e "$aside" ]; then mv "$aside" "$manifest"; fi
-done`;
 
 interface Pod {
   readonly metadata?: { readonly name?: string; readonly namespace?: string };
@@ -211,29 +172,6 @@ export function mountsOfUnit(properties: readonly string[]): Mount[] {
 
 const emptiedIn = (path: string): string =>
   `in ${path}, which systemd empties when it stops the unit`;
-
-/** Succeeds if a kubelet runs: by itself, behind a shell, or inside k3s or MicroK8s. */
-export const findKubelet = `pgrep -f '^(([^ ]*/)?(ba|da)?sh )?([^ ]*/)?(kubel(et|ite)(-v?[0-9][^ /]*)?|k3s[- ](server|agent))( |$)' >/dev/null`;
-
-/** Shell function that prints where the kubelets of a host look for static pods. */
-export const podFolders = `pod_folders() {
-  echo /etc/kubernetes/manifests
-  echo /var/lib/rancher/rke2/agent/pod-manifests
-  for kubelet in $(pgrep -x kubelet); do
-    words=$(tr '\\0' ' ' </proc/$kubelet/cmdline)
-    echo "$words" | sed -n 's/.*--pod-manifest-path[= ]\\([^ ]*\\).*/\\1/p'
-    for kind in config config-dir; do
-      config=$(echo "$words" | sed -n "s/.*--$kind[= ]\\([^ ]*\\).*/\\1/p")
-      [ -z "$config" ] || find "$config" -type f -exec sed -n 's/^staticPodPath: *//p' {} + | tr -d "\\"'"
-    done
-  done
-}`;
-
-/** Starts the static pods that drill stopped before the host was restarted, which ends the lease. */
-export const startLeftPods = `${podFolders}
-pod_folders | sort -u | while read -r folder; do
-${bringBack('"$folder"')}
-done`;
 
 /** A folder as etcd sees it. */
 export interface Mount {

@@ -110,7 +110,7 @@ export function whyRemoved({
   if (Labels['com.docker.swarm.task.id']) return 'Swarm would replace its container';
   if (Labels['io.kubernetes.pod.name']) return 'Kubernetes would replace its container';
   if (HostConfig.AutoRemove)
-    return 'Docker would remove its container, because it was started with `docker run --rm`';
+    return 'Docker would remove its container, because it was started with `docker run --rm`. Create it again without that flag';
   return undefined;
 }
 

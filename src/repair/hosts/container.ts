@@ -32,17 +32,6 @@ export function containerHost(
     member,
     files,
     checks: [
-      command(here, [
-        `removed=$(docker inspect --format '{{.HostConfig.AutoRemove}}' ${container})`,
-        `[ "$removed" = false ] ||`,
-        `  ${refuse('It was started with --rm, so Docker removes it when it stops. Create it again without that flag.')}`,
-        `id=$(docker inspect --format '{{.Id}}' ${container})`,
-        `for volume in $(docker inspect --format '{{range .Mounts}}{{.Name}} {{end}}' ${container}); do`,
-        `  ! docker volume inspect --format '{{.Options}}' "$volume" | grep -qE 'type:(tmp|ram)fs' ||`,
-        `    docker ps -q --no-trunc --filter "volume=$volume" | grep -qv "$id" ||`,
-        `    ${refuse('It has a volume in memory, which Docker empties when it stops. Keep that mounted in another container.')}`,
-        'done',
-      ]),
       command(files, [
         `folder=${quoted(member.logFolder)}`,
         'while [ ! -d "$folder" ]; do folder=$(dirname "$folder"); done',

@@ -1,6 +1,11 @@
 import { posix } from 'node:path';
 import type { MemberDescription, StaticPod } from '../../cluster/external/describe/description.ts';
-import { aside, bringBack, findKubelet } from '../../cluster/external/host-service.ts';
+import {
+  aside,
+  findKubelet,
+  startStaticPod,
+  stopStaticPod,
+} from '../../cluster/external/control/static-pod.ts';
 import { quoted } from '../../lib/advice.ts';
 import { refuse, type Shell } from '../shell.ts';
 import { type Command, command } from '../step.ts';
@@ -11,23 +16,14 @@ const ctr = 'ctr -n k8s.io';
 const waitSeconds = 180;
 const patiently = { withinMs: (waitSeconds + 30) * 1000 };
 
-/** A member in a static pod of kubeadm. The kubelet stops a pod when its manifest gets a name that begins with a dot. */
+/** A member in a static pod of kubeadm. */
 export function kubeadmHost(member: MemberDescription, pod: StaticPod, shell: Shell): Host {
   const folder = posix.dirname(pod.manifest);
-  const etcd = [posix.basename(pod.manifest)];
-  const others = controlPlane.map((name) => `${name}.yaml`);
+  const etcd = [pod.manifest];
+  const others = controlPlane.map((name) => `${folder}/${name}.yaml`);
   const run = (lines: readonly string[], options = patiently): Command =>
     // The PATH of sudo may lack the folder into which containerd is unpacked.
     command(shell, ['PATH=$PATH:/usr/local/bin', ...lines], options);
-  const hide = (files: readonly string[]): string[] => [
-    `cd ${quoted(folder)}`,
-    `for file in ${files.map(quoted).join(' ')}; do [ ! -e "$file" ] || mv "$file" "${aside}$file"; done`,
-  ];
-  const show = (files: readonly string[]): string[] => [
-    `for file in ${files.map(quoted).join(' ')}; do`,
-    bringBack(quoted(folder), '"$file"'),
-    'done',
-  ];
   const ownEtcd = etcdWith(`${member.dataFolder}/member/snap/db`);
   const mount = `type=bind,src=${member.dataFolder},dst=${member.dataFolder},options=rbind:rw`;
   return {
@@ -64,6 +60,12 @@ export function kubeadmHost(member: MemberDescription, pod: StaticPod, shell: Sh
     },
   };
 }
+
+const hide = (manifests: readonly string[]): string[] =>
+  manifests.map((each) => stopStaticPod(each, 'repair'));
+
+const show = (manifests: readonly string[]): string[] =>
+  manifests.map((each) => startStaticPod(each, 'repair'));
 
 /** Prints the id of the etcd that has this database open. The host may run others, such as one for events. */
 const etcdWith = (database: string): string =>

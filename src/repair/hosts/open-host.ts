@@ -1,3 +1,7 @@
+import {
+  whyContainerNotReturn,
+  whyUnitNotReturn,
+} from '../../cluster/external/control/why-not-return.ts';
 import { describeMember } from '../../cluster/external/describe/describe-member.ts';
 import type { Container, MemberDescription } from '../../cluster/external/describe/description.ts';
 import type { Place } from '../../cluster/external/identify-members.ts';
@@ -35,7 +39,10 @@ export async function openHost(
     return inContainer(member, member.runner, announce);
   }
   const session = opened.use(await openHostShell(place.host));
-  return onHost(await describeMember(place, session), sshShell(place.host, session));
+  const member = await describeMember(place, session);
+  if (member.runner.kind === 'unit')
+    requireReturn(member, await whyUnitNotReturn(session, member.runner, member.invocation));
+  return onHost(member, sshShell(place.host, session));
 }
 
 export function onHost(member: MemberDescription, shell: Shell): Host {
@@ -56,5 +63,13 @@ async function inContainer(
       `${runner.container} keeps ${member.dataFolder} in no volume, so drill cannot reach those files while it is stopped. Give it a volume there.`,
     );
   const engine = await connectEngine({ env: process.env });
+  requireReturn(member, await whyContainerNotReturn(engine, runner, member.invocation));
   return containerHost(member, runner, await sidecarImage(engine, announce));
+}
+
+function requireReturn({ name }: MemberDescription, whyNot: string | undefined): void {
+  if (whyNot === undefined) return;
+  throw new DrillError(
+    `Cannot repair ${name}: ${whyNot}. To go on, stop and start the members yourself: restore each with \`--member\` instead of \`--on\`, or replace one with \`etcdctl member remove\` and \`member add\`.`,
+  );
 }

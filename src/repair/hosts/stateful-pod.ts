@@ -10,13 +10,12 @@ import {
 } from '../../cluster/external/pods/ephemeral.ts';
 import { controllerOf, readLog } from '../../cluster/external/pods/etcd-container.ts';
 import { filesContainer, like } from '../../cluster/external/pods/files-container.ts';
+import { lacksOfStop } from '../../cluster/external/pods/lacks-of-stop.ts';
 import { awaitStopped, startEtcd } from '../../cluster/external/pods/lifecycle.ts';
 import type { EtcdPod } from '../../cluster/external/pods/read-pod.ts';
 import { lacksRight, missingRights } from '../../cluster/external/pods/rights.ts';
 import { statefulSetOf } from '../../cluster/external/pods/stateful-set.ts';
-import { whyNoStop } from '../../cluster/external/pods/survey-pod.ts';
 import { waitOnPod } from '../../cluster/external/pods/wait-on-pod.ts';
-import { whyNotSurvive } from '../../cluster/external/pods/would-lose.ts';
 import { DrillError } from '../../lib/errors.ts';
 import { listed } from '../../lib/listed.ts';
 import { outputOf, programShell, type Shell } from '../shell.ts';
@@ -31,7 +30,7 @@ export async function statefulPodHost(
 ): Promise<Host> {
   const { etcd } = runner;
   const { where } = etcd;
-  const why = whyNotSurvive(etcd) ?? (await whyNotRepair(etcd, isOperatorPaused));
+  const why = await whyNotRepair(etcd, isOperatorPaused);
   if (why !== undefined) throw new DrillError(`Cannot repair ${where.name}: ${why}.`);
   return {
     member,
@@ -43,7 +42,7 @@ export async function statefulPodHost(
       print: refuseScript,
     },
     checks: [],
-    stop: byApi(() => awaitStopped(where)),
+    stop: byApi(() => awaitStopped(where, 'repair')),
     start: byApi(() => startEtcd(where)),
     tool: (words) => byApi(() => runTool(runner, words)),
   };
@@ -51,11 +50,14 @@ export async function statefulPodHost(
 
 async function whyNotRepair(etcd: EtcdPod, isOperatorPaused: boolean) {
   const { where, pod } = etcd;
+  const missing = (await missingRights(where, where.name)).filter((right) => right !== 'eviction');
+  const { access, stop, deletion, hold } = await lacksOfStop(etcd, missing);
+  if ((access ?? stop) !== undefined) return access ?? stop;
   const operator = controllerOf(await statefulSetOf(where, pod));
   if (operator && !isOperatorPaused)
     return `the ${operator.kind} ${operator.name} owns its StatefulSet, and its operator may act in between. Pause that operator, and add \`--operator-paused\``;
-  const missing = (await missingRights(where, where.name)).filter((right) => right !== 'eviction');
-  if (missing.length === 0) return whyNoStop(etcd);
+  // A repair may delete a pod to start it again.
+  if (missing.length === 0) return deletion ?? hold;
   return `${listed(missing.map(lacksRight))}. Ask for these rights in the namespace ${where.namespace}`;
 }
 

@@ -1,6 +1,11 @@
 import { posix } from 'node:path';
 import type { MemberDescription, Unit } from '../../cluster/external/describe/description.ts';
-import { boundUnitsOf } from '../../cluster/external/host-service.ts';
+import {
+  boundUnitsOf,
+  startBoundUnits,
+  startUnit,
+  stopUnit,
+} from '../../cluster/external/control/unit.ts';
 import { quoted } from '../../lib/advice.ts';
 import { refuse, type Shell } from '../shell.ts';
 import { command } from '../step.ts';
@@ -9,7 +14,7 @@ import { graceSeconds, type Host, toolWithinMs } from './host.ts';
 /** A member in a unit of systemd. */
 export function systemdHost(member: MemberDescription, { unit: name }: Unit, shell: Shell): Host {
   const unit = quoted(name);
-  // systemd stops the units that are bound to etcd, but does not start them with it.
+  // In a file, because another process may go on with the repair.
   const bound = quoted(`/run/drill-bound-to-${name}`);
   const folder = posix.dirname(member.program);
   return {
@@ -26,16 +31,14 @@ export function systemdHost(member: MemberDescription, { unit: name }: Unit, she
       [
         boundUnitsOf,
         `bound_units ${unit} >>${bound}`,
-        `stop() { timeout "$1" systemctl stop --job-mode=ignore-requirements ${unit}; }`,
+        `stop() { timeout "$1" ${stopUnit(name)}; }`,
         `stop ${graceSeconds} || { systemctl kill -s KILL ${unit} || true; stop 100; }`,
       ],
       { withinMs: 120_000 },
     ),
     start: command(shell, [
-      `for unit in ${unit} $(cat ${bound} 2>/dev/null); do`,
-      '  systemctl reset-failed "$unit" 2>/dev/null || true',
-      '  systemctl start --no-block "$unit"',
-      'done',
+      startUnit(name),
+      startBoundUnits(`cat ${bound} 2>/dev/null`),
       `rm -f ${bound}`,
     ]),
     tool: ([program, ...rest]) =>

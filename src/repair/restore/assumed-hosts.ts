@@ -1,5 +1,5 @@
 import type { MemberDescription } from '../../cluster/external/describe/description.ts';
-import { aside } from '../../cluster/external/host-service.ts';
+import { aside } from '../../cluster/external/control/static-pod.ts';
 import { withFlags } from '../../etcd/settings.ts';
 import { quoted } from '../../lib/advice.ts';
 import { onHost } from '../hosts/open-host.ts';

@@ -13,11 +13,9 @@ import {
 } from '../../../src/cluster/external/host-etcd.ts';
 import { machinesIn } from '../../../src/cluster/external/machines.ts';
 import { replacedProgram } from '../../../src/cluster/external/replaced-program.ts';
-import {
-  boundUnitsOf,
-  findKubelet,
-  serviceOf,
-} from '../../../src/cluster/external/host-service.ts';
+import { findKubelet } from '../../../src/cluster/external/control/static-pod.ts';
+import { boundUnitsOf } from '../../../src/cluster/external/control/unit.ts';
+import { serviceOf } from '../../../src/cluster/external/host-service.ts';
 import { lacksOfFirewall, lacksOfHost } from '../../../src/cluster/external/limits.ts';
 import { findHostDisk, findOwnDisk } from '../../../src/cluster/external/own-disk.ts';
 import type { Session } from '../../../src/cluster/session.ts';

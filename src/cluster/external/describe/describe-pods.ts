@@ -5,7 +5,7 @@ import { dataFolderOf, type EtcdInvocation, settingOf } from '../../../etcd/sett
 import { quoted } from '../../../lib/advice.ts';
 import { DrillError } from '../../../lib/errors.ts';
 import { namesEtcd } from '../etcd-settings.ts';
-import { aside, podFolders } from '../host-service.ts';
+import { aside, podFolders } from '../control/static-pod.ts';
 import type { Run } from '../systemd-unit.ts';
 import { describeSettings, type MemberDescription } from './description.ts';
 import type { EtcdProcess } from './read-processes.ts';

@@ -2,7 +2,7 @@ import { ifForUser } from '../../../lib/errors.ts';
 import { kubectlText, type PodName } from '../pods/api.ts';
 import { etcdStatusOf, readLog } from '../pods/etcd-container.ts';
 import { locate, userOf } from '../pods/files-container.ts';
-import { imageOf, isStoppedByDrill, podCommands } from '../pods/lifecycle.ts';
+import { imageOf, podCommands, stopperOf } from '../pods/lifecycle.ts';
 import { hasNoData } from '../pods/logged-start.ts';
 import { PodAway, readEtcdPod } from '../pods/read-pod.ts';
 import { whyNotSurvive } from '../pods/would-lose.ts';
@@ -42,7 +42,9 @@ export async function tracesOfPod({ etcd }: StatefulPod, tail: number) {
   const { state = {}, lastState } = etcdStatusOf(pod) ?? {};
   const ended = state.terminated ?? lastState?.terminated;
   const lines = await readLog(where, container.name, { tailLines: String(tail) });
-  const isStopped = isStoppedByDrill(pod);
+  const stopper = stopperOf(pod);
+  // An unfinished repair may have moved its data.
+  const mayStart = stopper !== 'repair' && whyNotSurvive(etcd) === undefined;
   const { start, kill } = podCommands(where, pod);
   return {
     isRunning: state.running !== undefined,
@@ -52,7 +54,7 @@ export async function tracesOfPod({ etcd }: StatefulPod, tail: number) {
     isOutOfMemory: ended?.reason === 'OOMKilled',
     hasData: !hasNoData(lines),
     // A new pod starts without the delay of earlier crashes.
-    ...(whyNotSurvive(etcd) === undefined && { start: isStopped ? start : kill }),
+    ...(mayStart && { start: stopper ? start : kill }),
     showLog: kubectlText(where, 'logs', where.name, '-c', container.name, '--tail', '100'),
   };
 }

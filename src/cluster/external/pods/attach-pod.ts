@@ -66,16 +66,16 @@ export async function attachPod(
     etcd.become('starting');
   };
   const stop = (): Promise<void> => {
-    undo.defer(`leave ${name} running`, async () => void (await allowStart(where)));
+    undo.defer(`leave ${name} running`, async () => void (await allowStart(where, 'fault')));
     return takeDown(
       'hold',
-      () => forbidStart(where, etcd.pod()),
-      () => awaitStopped(where),
+      () => forbidStart(where, etcd.pod(), 'fault'),
+      () => awaitStopped(where, 'fault'),
     );
   };
   const start = async (): Promise<void> => {
     if (etcd.state() === 'stopped') etcd.become('starting');
-    await allowStart(where);
+    await allowStart(where, 'fault');
     await waitOnPod(`etcd in the pod ${where.name} to start`, () => etcd.state() !== 'starting');
     await starts.answered();
   };

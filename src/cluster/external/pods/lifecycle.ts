@@ -1,3 +1,4 @@
+import type { Stopper } from '../control/stopper.ts';
 import { ask, findPod, ifStatus, kubectlText, pathOf, type PodName, asTrial } from './api.ts';
 import { etcdContainerOf, etcdStatusOf } from './etcd-container.ts';
 import type { Pod } from './objects.ts';
@@ -8,12 +9,13 @@ import { waitOnPod } from './wait-on-pod.ts';
  * A container has no switch, but its image may be changed. With this suffix it names no image, so the kubelet stops etcd and
  * pulls nothing, while address and volumes stay. And the pod itself says what to undo.
  */
-const stopMark = '#stopped-by-drill';
+const stopMarks = { fault: '#stopped-by-drill', repair: '#stopped-by-drill-repair' } as const;
 
-export const imageOf = (pod: Pod): string => etcdContainerOf(pod).image.replace(stopMark, '');
+export const imageOf = (pod: Pod): string => etcdContainerOf(pod).image.replace(/#.*/, '');
 
-export const isStoppedByDrill = (pod: Pod): boolean =>
-  etcdContainerOf(pod).image.endsWith(stopMark);
+/** Undefined unless drill has stopped it. */
+export const stopperOf = (pod: Pod): Stopper | undefined =>
+  (['fault', 'repair'] as const).find((by) => etcdContainerOf(pod).image.endsWith(stopMarks[by]));
 
 /** With 0, Kubernetes would start the next pod while etcd may still run in this one. */
 export const shortestGraceSeconds = 1;
@@ -30,35 +32,39 @@ export function podCommands(where: PodName, pod: Pod) {
     );
   return {
     start: withImage(imageOf(pod)),
-    stop: withImage(imageOf(pod) + stopMark),
+    stop: withImage(imageOf(pod) + stopMarks.fault),
     kill: kubectlText(where, 'delete', 'pod', where.name, `--grace-period=${shortestGraceSeconds}`),
   };
 }
 
 /** With `isTrial`, Kubernetes only says whether its policies would allow that. */
-export const forbidStart = (where: PodName, pod: Pod, isTrial = false): Promise<void> =>
-  setImage(where, pod, imageOf(pod) + stopMark, isTrial);
+export const forbidStart = (
+  where: PodName,
+  pod: Pod,
+  by: Stopper,
+  isTrial = false,
+): Promise<void> => setImage(where, pod, imageOf(pod) + stopMarks[by], isTrial);
 
 /** Ends when etcd is gone, and the kubelet knows that it must not start it. A pod that replaces this one is stopped, too. */
-export const awaitStopped = (where: PodName): Promise<void> =>
+export const awaitStopped = (where: PodName, by: Stopper): Promise<void> =>
   untilPod(where, 'to stop', async (pod) => {
-    if (pod === undefined || isStoppedByDrill(pod))
+    if (pod === undefined || stopperOf(pod) === by || stopperOf(pod) === 'repair')
       return etcdStatusOf(pod)?.state.waiting?.reason === 'InvalidImageName';
-    await forbidStart(where, pod);
+    await forbidStart(where, pod, by);
     return false;
   });
 
-/** Takes back a stop, if there is one. */
-export async function allowStart(where: PodName): Promise<boolean> {
+/** Takes back a stop, if there is one. Only a repair takes back that of a repair. */
+export async function allowStart(where: PodName, by: Stopper): Promise<boolean> {
   const pod = await findPod(where);
-  if (pod === undefined || !isStoppedByDrill(pod)) return false;
+  if (pod === undefined || (stopperOf(pod) !== by && stopperOf(pod) !== 'fault')) return false;
   await setImage(where, pod, imageOf(pod));
   return true;
 }
 
-/** Starts a stopped etcd at once, even if it had crashed before. */
+/** For repairs: starts a stopped etcd at once, even if it had crashed before. */
 export async function startEtcd(where: PodName): Promise<void> {
-  await allowStart(where);
+  await allowStart(where, 'repair');
   let isRenewed = false;
   await untilPod(where, 'to start', async (pod) => {
     const { running, waiting } = etcdStatusOf(pod)?.state ?? {};

@@ -45,9 +45,12 @@ export interface StatefulSet {
     readonly replicas: number;
     readonly ordinals?: { readonly start?: number };
     readonly podManagementPolicy: 'OrderedReady' | 'Parallel';
-    readonly updateStrategy: { readonly rollingUpdate?: { readonly partition?: number } };
+    readonly updateStrategy: {
+      readonly type?: 'RollingUpdate' | 'OnDelete';
+      readonly rollingUpdate?: { readonly partition?: number };
+    };
   };
-  readonly status: { readonly updateRevision?: string };
+  readonly status: { readonly updateRevision?: string; readonly updatedReplicas?: number };
 }
 
 export interface Container {

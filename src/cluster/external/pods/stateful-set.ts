@@ -10,8 +10,9 @@ export const hasOrderedPods = ({ spec }: StatefulSet): boolean =>
   spec.podManagementPolicy !== 'Parallel';
 
 /** Whether the successor of a pod would come from a changed template. */
-export function hasPendingUpdate({ spec, status }: StatefulSet, { metadata }: Pod): boolean {
-  const ordinal = Number(metadata.name.split('-').at(-1));
-  const isHeldBack = ordinal < (spec.updateStrategy.rollingUpdate?.partition ?? 0);
-  return !isHeldBack && metadata.labels?.['controller-revision-hash'] !== status.updateRevision;
+export function hasPendingUpdate({ spec, status }: StatefulSet, pod: Pod): boolean {
+  const isHeldBack = ordinalOf(pod) < (spec.updateStrategy.rollingUpdate?.partition ?? 0);
+  return !isHeldBack && pod.metadata.labels?.['controller-revision-hash'] !== status.updateRevision;
 }
+
+export const ordinalOf = ({ metadata }: Pod): number => Number(metadata.name.split('-').at(-1));
