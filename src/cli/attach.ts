@@ -1,9 +1,13 @@
+import { existsSync } from 'node:fs';
 import type { Found } from '../cluster/external/find/found.ts';
+import { isMisnamed } from '../cluster/external/find/misnamed.ts';
+import { machineName, type Place } from '../cluster/external/identify-members.ts';
 import { limitsOf } from '../cluster/external/limits.ts';
 import {
   type Attendance,
   readAttendance,
   showsOutage,
+  waitsForQuorum,
 } from '../cluster/external/read-attendance.ts';
 import { saveCluster } from '../cluster/external/save-cluster.ts';
 import { votersAmong } from '../cluster/external/spec-of.ts';
@@ -70,40 +74,75 @@ export default command({
   },
   run: async (given) => {
     const found = await findNamed(given);
-    const { places } = found;
-    const attendance = await readAttendance(places);
-    if (showsOutage(attendance)) return attachBroken(given, found, attendance);
-    const members = await surveyPlaces(places, loginFor(given));
-    const drills = await drillsFor(members);
-    const obstacle = await whyNotWrite(members, loginFor(given));
-    const { lacksRoot } = await askForAccess(members.map(({ target }) => target));
-    print([
-      ...describe(members),
-      ...possible(members, drills),
-      ...podLines(members),
-      ...(lacksRoot ? ['', withoutRoot] : []),
-      ...(obstacle === undefined ? [] : ['', `No drill runs at the moment. ${obstacle}`]),
-    ]);
+    let attendance: Attendance | undefined;
+    const examine = async (): Promise<Examined> => {
+      attendance = await readAttendance(found.places);
+      return showsOutage(attendance) || waitsForQuorum(attendance)
+        ? printOutage(given, found, attendance)
+        : printRunning(given, found);
+    };
+    const { places, next } = await examine().catch(async (error: unknown) => {
+      const isFound = found.places.some(machineName) && !(attendance && isMisnamed(attendance));
+      if (given.save !== undefined && isFound) await saveUnexamined(given.save, found);
+      throw error;
+    });
     if (given.save === undefined) return;
-    await saveCluster(given.save, { ...found, places: members });
-    print([
-      '',
-      `Saved to ${given.save}. ${lacksRoot ? 'As a user with the role root,' : 'Now'} take a backup, and run a drill:`,
-      `  ${program()} backup --on ${quoted(given.save)} --to backups`,
-      `  ${program()} run ${drills.includes('partition') ? 'partition' : 'steady-state'} --on ${quoted(given.save)}`,
-    ]);
+    await saveCluster(given.save, { ...found, places });
+    print(['', ...next(given.save)]);
   },
 });
 
-async function attachBroken(given: Flags, found: Found, attendance: Attendance): Promise<void> {
-  const { places } = found;
+interface Examined {
+  readonly places: readonly Place[];
+  /** What to say once they are saved. */
+  readonly next: (file: string) => string[];
+}
+
+async function printRunning(given: Flags, { places }: Found): Promise<Examined> {
+  const members = await surveyPlaces(places, loginFor(given));
+  const drills = await drillsFor(members);
+  const obstacle = await whyNotWrite(members, loginFor(given));
+  const { lacksRoot } = await askForAccess(members.map(({ target }) => target));
+  print([
+    ...describe(members),
+    ...possible(members, drills),
+    ...podLines(members),
+    ...(lacksRoot ? ['', withoutRoot] : []),
+    ...(obstacle === undefined ? [] : ['', `No drill runs at the moment. ${obstacle}`]),
+  ]);
+  // `replace` needs the machine of a member that keeps restarting, even if the cluster does not list it.
+  const surveyed = new Set(members.map(({ target }) => target.address));
+  const others = places.filter(
+    (place) => machineName(place) && !surveyed.has(place.target.address),
+  );
+  return {
+    places: [...members, ...others],
+    next: (file) => [
+      `Saved to ${file}. ${lacksRoot ? 'As a user with the role root,' : 'Now'} take a backup, and run a drill:`,
+      `  ${program()} backup --on ${quoted(file)} --to backups`,
+      `  ${program()} run ${drills.includes('partition') ? 'partition' : 'steady-state'} --on ${quoted(file)}`,
+    ],
+  };
+}
+
+function printOutage(given: Flags, { places }: Found, attendance: Attendance): Examined {
   const file = given.save ?? fileIn(given);
   print(outageLines(places, attendance, file ?? 'cluster.yaml'));
   if (file === undefined)
     print(['', 'For `--on`, first run this again with `--save cluster.yaml`.']);
-  if (given.save === undefined) return;
-  await saveCluster(given.save, found);
-  print(['', `Saved to ${given.save}.`]);
+  return { places, next: (saved) => [`Saved to ${saved}.`] };
+}
+
+/** Repairs need the file even if etcd cannot be asked. The cause may be a missing flag, so no file is replaced. */
+async function saveUnexamined(file: string, found: Found): Promise<void> {
+  const count = found.places.length;
+  const members = `the ${count === 1 ? 'member that was' : `${count} members that were`} found`;
+  if (existsSync(file))
+    return print([
+      `${file} exists, and was left as it is. To save ${members}, choose another name.`,
+    ]);
+  await saveCluster(file, found);
+  print([`Saved ${members} to ${file}.`]);
 }
 
 const withoutRoot =

@@ -1,3 +1,4 @@
+import { whyMistyped } from '../../cluster/external/find/misnamed.ts';
 import type { Place } from '../../cluster/external/identify-members.ts';
 import { type Attendance, outageOf } from '../../cluster/external/read-attendance.ts';
 import { explainOutage, isDown } from '../../diagnosis/down/explain-down.ts';
@@ -20,10 +21,8 @@ export function outageLines(
     throw new SeveralClusters('These members belong to', [clusterId, ...others]);
   const listed = answers.find((each) => each.listed.length > 0)?.listed ?? [];
   const absent = listed.filter(({ id }) => !answers.some(({ status }) => status.memberId === id));
-  // A mistyped name, and not a member that is down.
-  const unread = silent.find(({ machine }) => machine.unseen)?.machine.unseen;
-  if (unread !== undefined && listed.length > 0 && absent.length === 0)
-    throw new DrillError(unread);
+  const mistyped = whyMistyped(attendance);
+  if (mistyped !== undefined) throw new DrillError(mistyped);
   const rows = places.map(({ target: { address }, host, container, pod }) => {
     const where = host ?? (pod ? `pod ${pod.name}` : `container ${container}`);
     const [self] = alone.find(({ target }) => target.address === address)?.listed ?? [];

@@ -1,5 +1,5 @@
 import type Docker from 'dockerode';
-import { docker } from '../../docker/docker-errors.ts';
+import { docker, isConflict } from '../../docker/docker-errors.ts';
 import type { Engine } from '../../docker/engine.ts';
 import { endpointOf, isLoopback, isWildcard } from '../../etcd/endpoint.ts';
 import { DrillError } from '../../lib/errors.ts';
@@ -27,9 +27,8 @@ export async function findContainers(engine: Engine, label: string): Promise<Etc
   const lasting = listed.filter(({ Labels }) => Labels['com.docker.compose.oneoff'] !== 'True');
   const all = await Promise.all(lasting.map(({ Id }) => inspectMember(engine, Id)));
   const named = all.filter((info) => startsEtcd(invocationOf(info).command));
-  const running = all.filter(({ State }) => State.Running && !State.Restarting);
   const found = await Promise.all(
-    (named.length > 0 ? named : await withEtcdProcess(engine, running)).map(async (info) =>
+    (named.length > 0 ? named : await startedByScript(engine, all)).map(async (info) =>
       reach(info, engine, await readInvocation(engine, info)),
     ),
   );
@@ -41,18 +40,34 @@ export async function findContainers(engine: Engine, label: string): Promise<Etc
   );
 }
 
-/** A script of any name may start etcd. */
-async function withEtcdProcess(engine: Engine, all: readonly Docker.ContainerInspectInfo[]) {
-  const runs = await Promise.all(
-    all.map(async ({ Id, Name }) => {
-      const { Processes } = (await docker(engine, `list the processes of ${Name.slice(1)}`, () =>
-        engine.docker.getContainer(Id).top(),
-      )) as { Processes: string[][] | null };
-      return Processes?.some((columns) => namesEtcd(columns.slice(-1)));
-    }),
+/** A script of any name may start etcd. A container that fails with the script and the image of a member is one, too. */
+async function startedByScript(engine: Engine, all: readonly Docker.ContainerInspectInfo[]) {
+  const runs = await Promise.all(all.map((info) => runsEtcd(engine, info)));
+  const members = all.filter((_, index) => runs[index]);
+  const starts = new Set(members.map(startOf));
+  return all.filter(
+    (info) => members.includes(info) || (hasFailed(info) && starts.has(startOf(info))),
   );
-  return all.filter((_, index) => runs[index]);
 }
+
+async function runsEtcd(engine: Engine, { Id, Name, State }: Docker.ContainerInspectInfo) {
+  if (!State.Running || State.Restarting) return false;
+  const top = await docker(engine, `list the processes of ${Name.slice(1)}`, () =>
+    (engine.docker.getContainer(Id).top() as Promise<{ Processes: string[][] | null }>)
+      // It has exited meanwhile.
+      .catch((error: unknown) => (isConflict(error) ? undefined : Promise.reject(error))),
+  );
+  return top?.Processes?.some((columns) => namesEtcd(columns.slice(-1)));
+}
+
+/** Its image, and the first word of its command that is neither a shell nor a flag. */
+function startOf({ Image, Path, Args }: Docker.ContainerInspectInfo): string {
+  const words = [Path, ...Args].flatMap((word) => word.trim().split(/\s+/));
+  return `${Image} ${words.find((word) => !/^-|(?:^|\/)(?:ba|da)?sh$/.test(word))}`;
+}
+
+const hasFailed = ({ State, RestartCount }: Docker.ContainerInspectInfo): boolean =>
+  State.ExitCode !== 0 || (State.Running && RestartCount > 0);
 
 /** Inspects a container, with the network of another one if it shares that. */
 export async function inspectMember(

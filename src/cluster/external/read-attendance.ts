@@ -55,6 +55,10 @@ export const showsOutage = ({ answers, alone, silent }: Attendance): boolean =>
   alone.length > 0 ||
   (silent.some(isDown) && (answers.length > 0 || silent.some(({ machine }) => machine.value)));
 
+/** Whether those that answer have no quorum without the silent ones, which may hang in a start script. */
+export const waitsForQuorum = (attendance: Attendance): boolean =>
+  attendance.answers.length > 0 && attendance.silent.length > 0 && !hasQuorum(attendance);
+
 /** The outage of a cluster file with this many members. */
 export const outageOf = (attendance: Attendance, clusterFile: string, size: number): Outage => ({
   clusterFile,
