@@ -1,8 +1,8 @@
 import { join } from 'node:path';
-import { chooseImage } from '../backup/rehearse/choose-image.ts';
-import { findNextMinor } from '../backup/rehearse/next-minor.ts';
-import { hasOnlyOwnKeys, onlyOwnKeys } from '../backup/rehearse/only-own-keys.ts';
-import { rehearsalDrill, rehearsalSpec } from '../backup/rehearse/rehearsal-drill.ts';
+import { chooseImage } from '../rehearse/choose-image.ts';
+import { findNextMinor } from '../rehearse/next-minor.ts';
+import { hasOnlyOwnKeys, onlyOwnKeys } from '../rehearse/only-own-keys.ts';
+import { rehearsalDrill, rehearsalSpec } from '../rehearse/rehearsal-drill.ts';
 import { releaseOf } from '../backup/restore/release-of.ts';
 import { openSnapshot } from '../backup/snapshot/open-snapshot.ts';
 import { refuseNewer } from '../backup/snapshot/refuse-newer.ts';

@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import type { EtcdImage } from '../docker/engine.ts';
-import type { RehearsalPlan } from '../backup/rehearse/rehearsal-drill.ts';
+import type { RehearsalPlan } from '../rehearse/rehearsal-drill.ts';
 import { usualPrefixDepth } from '../backup/snapshot/open-snapshot.ts';
 import { accessFlags, on, readCredentials, readTargets } from './access.ts';
 import { backupFlags, namedBackup } from './backup/name-backup.ts';

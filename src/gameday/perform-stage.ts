@@ -1,6 +1,6 @@
 import { accessSync, constants } from 'node:fs';
 import { join, relative } from 'node:path';
-import { onlyOwnKeys } from '../backup/rehearse/only-own-keys.ts';
+import { onlyOwnKeys } from '../rehearse/only-own-keys.ts';
 import { identifyMembers } from '../cluster/external/identify-members.ts';
 import { readHealth } from '../cluster/health.ts';
 import { openClient } from '../etcd/client.ts';

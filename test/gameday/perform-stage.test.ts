@@ -9,7 +9,7 @@ import {
 } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { onlyOwnKeys } from '../../src/backup/rehearse/only-own-keys.ts';
+import { onlyOwnKeys } from '../../src/rehearse/only-own-keys.ts';
 import { openSnapshot } from '../../src/backup/snapshot/open-snapshot.ts';
 import type { KeptBackup } from '../../src/backup/take/backup-folder.ts';
 import { newestOf } from '../../src/backup/take/newest-backup.ts';

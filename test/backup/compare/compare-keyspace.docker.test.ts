@@ -7,7 +7,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { type EtcdClient, openClient } from '../../../src/etcd/client.ts';
 import { snapshot } from '../../../src/etcd/snapshot.ts';
 import type { Request } from '../../../src/record/history/operation.ts';
-import { askLive } from '../../../src/backup/rehearse/rehearsal-drill.ts';
+import { askLive } from '../../../src/rehearse/rehearsal-drill.ts';
 import { compareKeyspace } from '../../../src/backup/compare/compare-keyspace.ts';
 import { countKeys } from '../../../src/etcd/read-keys.ts';
 import { openSnapshot, type SnapshotSummary } from '../../../src/backup/snapshot/open-snapshot.ts';

@@ -5,7 +5,7 @@ import { findPublishedImage, resolveEtcdImage } from '../../../docker/images/res
 import { hasProgram, runProgram } from '../../../docker/setup/run-program.ts';
 import { releaseToChoose } from '../../../etcd/releases/releases.ts';
 import { DrillError } from '../../../lib/errors.ts';
-import { imageOfMinor } from '../../rehearse/image-of-minor.ts';
+import { imageOfMinor } from '../../../docker/images/image-of-minor.ts';
 import { listedIn } from '../judge/chain.ts';
 import type { Replay } from './data-folder.ts';
 import { type Release, versionLine } from './own-release.ts';

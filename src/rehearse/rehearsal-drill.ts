@@ -1,18 +1,18 @@
-import { rehearsalAssertions } from '../../assertions/rehearsal-checks.ts';
-import { type ClusterSpec, parseClusterSpec } from '../../cluster/spec.ts';
-import { type EtcdTarget, openClient } from '../../etcd/client.ts';
-import { defaultQuotaBytes } from '../../etcd/quota.ts';
-import { countKeys } from '../../etcd/read-keys.ts';
-import { allSettled } from '../../lib/all-settled.ts';
-import { DrillError } from '../../lib/errors.ts';
-import { type Rehearsal, rehearsalObservation } from '../../record/rehearsal.ts';
-import type { BareStage } from '../../run/bare-stage.ts';
-import type { BareScenario } from '../../run/scenario.ts';
-import type { SnapshotSummary } from '../snapshot/open-snapshot.ts';
-import type { PrefixCounts } from '../snapshot/prefixes.ts';
-import type { Manifest } from '../take/manifest.ts';
-import { hadOtherWrites } from '../take/other-history.ts';
-import { disagreements } from '../take/verify-backup.ts';
+import { rehearsalAssertions } from '../assertions/rehearsal-checks.ts';
+import { type ClusterSpec, parseClusterSpec } from '../cluster/spec.ts';
+import { type EtcdTarget, openClient } from '../etcd/client.ts';
+import { defaultQuotaBytes } from '../etcd/quota.ts';
+import { countKeys } from '../etcd/read-keys.ts';
+import { allSettled } from '../lib/all-settled.ts';
+import { DrillError } from '../lib/errors.ts';
+import { type Rehearsal, rehearsalObservation } from '../record/rehearsal.ts';
+import type { BareStage } from '../run/bare-stage.ts';
+import type { BareScenario } from '../run/scenario.ts';
+import type { SnapshotSummary } from '../backup/snapshot/open-snapshot.ts';
+import type { PrefixCounts } from '../backup/snapshot/prefixes.ts';
+import type { Manifest } from '../backup/take/manifest.ts';
+import { hadOtherWrites } from '../backup/take/other-history.ts';
+import { disagreements } from '../backup/take/verify-backup.ts';
 import { found } from './found.ts';
 import {
   awaitHealth,
@@ -22,7 +22,7 @@ import {
 } from './inspect-restored.ts';
 import { type NextMinor, tryNextMinor } from './next-minor.ts';
 import { restoreCluster } from './restore-cluster.ts';
-import { isCompacted, isFutureRevision } from '../../etcd/error.ts';
+import { isCompacted, isFutureRevision } from '../etcd/error.ts';
 
 export interface RehearsalPlan extends InspectOptions {
   readonly snapshot: SnapshotSummary;

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { hasOnlyOwnKeys } from '../../../src/backup/rehearse/only-own-keys.ts';
-import { prefixCounter } from '../../../src/backup/snapshot/prefixes.ts';
+import { hasOnlyOwnKeys } from '../../src/rehearse/only-own-keys.ts';
+import { prefixCounter } from '../../src/backup/snapshot/prefixes.ts';
 
 const many = Array.from({ length: 40 }, (_, run) => `drill/${run}/key`);
 

@@ -1,5 +1,5 @@
-import { ownPrefix } from '../../record/history/whole-range.ts';
-import type { PrefixCounts } from '../snapshot/prefixes.ts';
+import { ownPrefix } from '../record/history/whole-range.ts';
+import type { PrefixCounts } from '../backup/snapshot/prefixes.ts';
 
 export const onlyOwnKeys = `The backup has no keys outside \`${ownPrefix}\`. If applications use this cluster, their data is missing.`;
 

@@ -1,11 +1,11 @@
-import type { EtcdImage } from '../../docker/engine.ts';
-import type { ImageContext } from '../../docker/images/etcd-image.ts';
-import { debianEtcdVersions } from '../../docker/images/etcd-versions.ts';
-import { resolveEtcdImage } from '../../docker/images/resolve-etcd-image.ts';
-import { DrillError, exitCode } from '../../lib/errors.ts';
-import type { Found } from '../../record/rehearsal.ts';
+import type { EtcdImage } from '../docker/engine.ts';
+import type { ImageContext } from '../docker/images/etcd-image.ts';
+import { debianEtcdVersions } from '../docker/images/etcd-versions.ts';
+import { resolveEtcdImage } from '../docker/images/resolve-etcd-image.ts';
+import { DrillError, exitCode } from '../lib/errors.ts';
+import type { Found } from '../record/rehearsal.ts';
 import { found } from './found.ts';
-import { imageOfMinor } from './image-of-minor.ts';
+import { imageOfMinor } from '../docker/images/image-of-minor.ts';
 
 /**
  * The image of a backup's release, or else of the same minor version, with a notice. Throws a `DrillError` with exit

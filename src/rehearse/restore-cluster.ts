@@ -1,12 +1,12 @@
-import { isAboutUser } from '../../assertions/evidence/exit-reason.ts';
-import type { Member } from '../../cluster/member.ts';
-import { EtcdError } from '../../etcd/error.ts';
-import { allSettled } from '../../lib/all-settled.ts';
-import { DrillError, exitCode, messageOf } from '../../lib/errors.ts';
-import type { Phase } from '../../lib/phase.ts';
-import { eventually } from '../../lib/wait.ts';
-import { restoreFiles, SnapshotRefused } from '../restore/restore-members.ts';
-import type { SnapshotSummary } from '../snapshot/open-snapshot.ts';
+import { isAboutUser } from '../assertions/evidence/exit-reason.ts';
+import type { Member } from '../cluster/member.ts';
+import { EtcdError } from '../etcd/error.ts';
+import { allSettled } from '../lib/all-settled.ts';
+import { DrillError, exitCode, messageOf } from '../lib/errors.ts';
+import type { Phase } from '../lib/phase.ts';
+import { eventually } from '../lib/wait.ts';
+import { restoreFiles, SnapshotRefused } from '../backup/restore/restore-members.ts';
+import type { SnapshotSummary } from '../backup/snapshot/open-snapshot.ts';
 
 /** etcd reads its whole database before it answers. */
 const leaderWithinMs = 5 * 60_000;

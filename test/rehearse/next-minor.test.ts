@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { tryNextMinor } from '../../../src/backup/rehearse/next-minor.ts';
-import type { SnapshotSummary } from '../../../src/backup/snapshot/open-snapshot.ts';
-import type { BareStage } from '../../../src/run/bare-stage.ts';
+import { tryNextMinor } from '../../src/rehearse/next-minor.ts';
+import type { SnapshotSummary } from '../../src/backup/snapshot/open-snapshot.ts';
+import type { BareStage } from '../../src/run/bare-stage.ts';
 
 test.for([
   [6, { clusterVersion: '3.5.0', version: '3.7.0' }, 'failed'],

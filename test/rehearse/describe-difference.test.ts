@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { describeDifference } from '../../../src/backup/rehearse/describe-difference.ts';
-import type { StoredKeyValue } from '../../../src/etcd/key-value.ts';
+import { describeDifference } from '../../src/rehearse/describe-difference.ts';
+import type { StoredKeyValue } from '../../src/etcd/key-value.ts';
 
 const key = Buffer.from('/registry/secrets/default/token\u001B[31m');
 const kv = (value: string): StoredKeyValue => ({

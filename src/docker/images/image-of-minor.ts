@@ -1,9 +1,9 @@
 import rcompare from 'semver/functions/rcompare.js';
-import { engineErrorText } from '../../docker/docker-errors.ts';
-import { type EtcdImage, labels } from '../../docker/engine.ts';
-import { describeImage, type ImageContext } from '../../docker/images/etcd-image.ts';
-import { publishedImages } from '../../docker/images/etcd-versions.ts';
-import { fromPublished } from '../../docker/images/from-registry.ts';
+import { engineErrorText } from '../docker-errors.ts';
+import { type EtcdImage, labels } from '../engine.ts';
+import { describeImage, type ImageContext } from './etcd-image.ts';
+import { publishedImages } from './etcd-versions.ts';
+import { fromPublished } from './from-registry.ts';
 import { minorVersions } from '../../etcd/releases/minor-versions.ts';
 import type { Found } from '../../record/rehearsal.ts';
 

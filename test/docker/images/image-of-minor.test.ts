@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { imageOfMinor } from '../../../src/backup/rehearse/image-of-minor.ts';
+import { imageOfMinor } from '../../../src/docker/images/image-of-minor.ts';
 import { minorVersions } from '../../../src/etcd/releases/minor-versions.ts';
 import { fakeImages } from '../../fixtures/fake-images.ts';
 

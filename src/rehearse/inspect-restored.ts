@@ -1,14 +1,14 @@
 import { randomUUID } from 'node:crypto';
-import type { Member } from '../../cluster/member.ts';
-import type { EtcdClient } from '../../etcd/client.ts';
-import { countKeys } from '../../etcd/read-keys.ts';
-import { DrillError, exitCode, messageOf } from '../../lib/errors.ts';
-import { eventually, isTimeout } from '../../lib/wait.ts';
-import type { Found, Rehearsal } from '../../record/rehearsal.ts';
-import type { BareStage } from '../../run/bare-stage.ts';
-import { type Comparison, compareKeyspace } from '../compare/compare-keyspace.ts';
-import type { SnapshotSummary } from '../snapshot/open-snapshot.ts';
-import type { PrefixCounts } from '../snapshot/prefixes.ts';
+import type { Member } from '../cluster/member.ts';
+import type { EtcdClient } from '../etcd/client.ts';
+import { countKeys } from '../etcd/read-keys.ts';
+import { DrillError, exitCode, messageOf } from '../lib/errors.ts';
+import { eventually, isTimeout } from '../lib/wait.ts';
+import type { Found, Rehearsal } from '../record/rehearsal.ts';
+import type { BareStage } from '../run/bare-stage.ts';
+import { type Comparison, compareKeyspace } from '../backup/compare/compare-keyspace.ts';
+import type { SnapshotSummary } from '../backup/snapshot/open-snapshot.ts';
+import type { PrefixCounts } from '../backup/snapshot/prefixes.ts';
 import { describeDifference } from './describe-difference.ts';
 import { found } from './found.ts';
 

@@ -1,6 +1,6 @@
-import { EtcdError } from '../../etcd/error.ts';
-import { DrillError } from '../../lib/errors.ts';
-import type { Found } from '../../record/rehearsal.ts';
+import { EtcdError } from '../etcd/error.ts';
+import { DrillError } from '../lib/errors.ts';
+import type { Found } from '../record/rehearsal.ts';
 
 /** Keeps the reason of an expected error; throws any other. */
 export async function found<T>(ask: () => Promise<T>): Promise<Found<T>> {

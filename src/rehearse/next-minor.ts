@@ -1,14 +1,14 @@
 import minorOf from 'semver/functions/minor.js';
-import type { EtcdImage } from '../../docker/engine.ts';
-import type { ImageContext } from '../../docker/images/etcd-image.ts';
-import { countKeys } from '../../etcd/read-keys.ts';
-import { DrillError, exitCode, messageOf } from '../../lib/errors.ts';
-import type { Found, Rehearsal } from '../../record/rehearsal.ts';
-import type { BareStage } from '../../run/bare-stage.ts';
-import type { SnapshotSummary } from '../snapshot/open-snapshot.ts';
-import { refuseNewer } from '../snapshot/refuse-newer.ts';
+import type { EtcdImage } from '../docker/engine.ts';
+import type { ImageContext } from '../docker/images/etcd-image.ts';
+import { countKeys } from '../etcd/read-keys.ts';
+import { DrillError, exitCode, messageOf } from '../lib/errors.ts';
+import type { Found, Rehearsal } from '../record/rehearsal.ts';
+import type { BareStage } from '../run/bare-stage.ts';
+import type { SnapshotSummary } from '../backup/snapshot/open-snapshot.ts';
+import { refuseNewer } from '../backup/snapshot/refuse-newer.ts';
 import { found } from './found.ts';
-import { imageOfMinor } from './image-of-minor.ts';
+import { imageOfMinor } from '../docker/images/image-of-minor.ts';
 import { restoreCluster } from './restore-cluster.ts';
 
 /** The next minor version of etcd, and its image. */

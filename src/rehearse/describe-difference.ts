@@ -1,7 +1,7 @@
-import { bytes, visible } from '../../lib/format.ts';
-import type { Difference } from '../compare/compare-keyspace.ts';
-import type { StoredKeyValue } from '../../etcd/key-value.ts';
-import { type PrefixCounts, prefixOf } from '../snapshot/prefixes.ts';
+import { bytes, visible } from '../lib/format.ts';
+import type { Difference } from '../backup/compare/compare-keyspace.ts';
+import type { StoredKeyValue } from '../etcd/key-value.ts';
+import { type PrefixCounts, prefixOf } from '../backup/snapshot/prefixes.ts';
 
 /** Without `showValues`, the text has only the prefix under which the file counts the key. */
 export function describeDifference(

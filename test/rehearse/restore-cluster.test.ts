@@ -1,13 +1,9 @@
 import { expect, test } from 'vitest';
-import {
-  classified,
-  type Startable,
-  startRestored,
-} from '../../../src/backup/rehearse/restore-cluster.ts';
-import { SnapshotRefused } from '../../../src/backup/restore/restore-members.ts';
-import { openAdmin } from '../../../src/etcd/admin.ts';
-import { openClient } from '../../../src/etcd/client.ts';
-import { DrillError, exitCode } from '../../../src/lib/errors.ts';
+import { classified, type Startable, startRestored } from '../../src/rehearse/restore-cluster.ts';
+import { SnapshotRefused } from '../../src/backup/restore/restore-members.ts';
+import { openAdmin } from '../../src/etcd/admin.ts';
+import { openClient } from '../../src/etcd/client.ts';
+import { DrillError, exitCode } from '../../src/lib/errors.ts';
 
 /** A member whose etcd exits right after the start. */
 const endsWith = (code: number, outOfMemory: boolean): Startable => ({

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { chooseImage } from '../../../src/backup/rehearse/choose-image.ts';
-import { defaultEtcdVersion } from '../../../src/docker/images/etcd-versions.ts';
-import { exitCode } from '../../../src/lib/errors.ts';
-import { fakeImages } from '../../fixtures/fake-images.ts';
+import { chooseImage } from '../../src/rehearse/choose-image.ts';
+import { defaultEtcdVersion } from '../../src/docker/images/etcd-versions.ts';
+import { exitCode } from '../../src/lib/errors.ts';
+import { fakeImages } from '../fixtures/fake-images.ts';
 
 const built = { 'go:3.6.9': '3.6.9', 'go:3.6.15': '3.6.15', default: defaultEtcdVersion };
 

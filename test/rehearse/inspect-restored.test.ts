@@ -1,6 +1,6 @@
 import { fromBinary } from '@bufbuild/protobuf';
 import { afterAll, expect, test } from 'vitest';
-import { openClient } from '../../../src/etcd/client.ts';
+import { openClient } from '../../src/etcd/client.ts';
 import {
   AlarmResponseSchema,
   HashKVRequestSchema,
@@ -9,17 +9,13 @@ import {
   PutResponseSchema,
   RangeResponseSchema,
   StatusResponseSchema,
-} from '../../../src/etcd/proto/etcd_pb.js';
-import { openAdmin } from '../../../src/etcd/admin.ts';
-import {
-  awaitHealth,
-  inspectRestored,
-  writeOnce,
-} from '../../../src/backup/rehearse/inspect-restored.ts';
-import { openSnapshot } from '../../../src/backup/snapshot/open-snapshot.ts';
-import { exitCode } from '../../../src/lib/errors.ts';
-import { answer, type FakeAnswer, startFakeEtcd } from '../../fixtures/fake-etcd.ts';
-import { goldenSnapshot, temporaryFolder, written } from '../../fixtures/snapshots.ts';
+} from '../../src/etcd/proto/etcd_pb.js';
+import { openAdmin } from '../../src/etcd/admin.ts';
+import { awaitHealth, inspectRestored, writeOnce } from '../../src/rehearse/inspect-restored.ts';
+import { openSnapshot } from '../../src/backup/snapshot/open-snapshot.ts';
+import { exitCode } from '../../src/lib/errors.ts';
+import { answer, type FakeAnswer, startFakeEtcd } from '../fixtures/fake-etcd.ts';
+import { goldenSnapshot, temporaryFolder, written } from '../fixtures/snapshots.ts';
 
 const folder = temporaryFolder();
 afterAll(() => folder[Symbol.dispose]());

@@ -1,8 +1,8 @@
 import { fromBinary } from '@bufbuild/protobuf';
 import { expect, test } from 'vitest';
-import { askLive } from '../../../src/backup/rehearse/rehearsal-drill.ts';
-import { RangeRequestSchema, RangeResponseSchema } from '../../../src/etcd/proto/etcd_pb.js';
-import { answer, startFakeEtcd } from '../../fixtures/fake-etcd.ts';
+import { askLive } from '../../src/rehearse/rehearsal-drill.ts';
+import { RangeRequestSchema, RangeResponseSchema } from '../../src/etcd/proto/etcd_pb.js';
+import { answer, startFakeEtcd } from '../fixtures/fake-etcd.ts';
 
 test('names another cluster, even if that has compacted the revision of the backup', async () => {
   const header = { clusterId: 0xabn, revision: 90_000n };
