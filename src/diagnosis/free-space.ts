@@ -1,6 +1,7 @@
 import { nameList } from '../lib/listed.ts';
 import { hasFlaw } from '../etcd/releases/releases.ts';
 import { etcdctl, patiently, type Shell, takingCommands } from './commands.ts';
+import { roomToDefragment } from './defragmentation-room.ts';
 import { quotaOf } from './member-quota.ts';
 import { type Answering, answering, silent } from './members.ts';
 import { compactedTo } from './retention.ts';
@@ -8,11 +9,22 @@ import type { ClusterState } from './state.ts';
 
 type State = Shell & Pick<ClusterState, 'revision' | 'newestWrites' | 'hasAuth'>;
 
-/** An instruction, and its commands in the order that this cluster needs; `alarm` is also ended. */
+interface Advice {
+  /** A sentence without a full stop, which comes first: the room that the commands need. */
+  readonly room: string;
+  /** The end of an instruction. */
+  readonly how: string;
+  readonly commands: readonly string[];
+  readonly isCompacted: boolean;
+  /** A disk is too full for a defragmentation, so the commands end before it. */
+  readonly lacksRoom: boolean;
+}
+
+/** How to shrink the databases, in the order that this cluster needs; `alarm` is also ended. */
 export function freeSpace(
   state: State,
   alarm?: 'NOSPACE',
-): { readonly how: string; readonly commands: readonly string[]; readonly isCompacted: boolean } {
+): Advice {
   const members = takingCommands(state);
   const compactTo = safeRevision(state);
   const compacted = Math.max(compactedTo(state), state.newestWrites.value?.compactedUpTo ?? 0);
@@ -25,11 +37,20 @@ export function freeSpace(
     ...(isNeeded && compactTo === undefined ? [deleteFirst(state)] : []),
     ...leftOut(state),
   ];
+  const { text: room, isLacking: lacksRoom } = roomToDefragment(state);
+  const remarks = notes.length > 0 ? ` (${notes.join('; ')})` : '';
+  const compact = isNeeded ? compaction(state, compactTo) : [];
+  const advice = { room, isCompacted, lacksRoom };
+  if (lacksRoom) {
+    const first = isNeeded ? `. A compaction is safe, and makes the copy smaller${remarks}` : '';
+    const how = `enlarge the disk or free space outside etcd's own files, and run \`drill diagnose\` again before you defragment${first}`;
+    return { ...advice, how, commands: compact };
+  }
   return {
-    isCompacted,
-    how: `free space in this order${notes.length > 0 ? ` (${notes.join('; ')})` : ''}`,
+    ...advice,
+    how: `free space in this order${remarks}`,
     commands: [
-      ...(isNeeded ? compaction(state, compactTo) : []),
+      ...compact,
       ...defragmentation(state),
       // Disarmed earlier, it returns with the next write.
       ...(alarm ? [etcdctl(state, ['alarm', 'disarm'])] : []),

@@ -46,14 +46,12 @@ export async function probeUntil(
 
 function outcomeOf(end: CallEnd): Probe['outcome'] {
   if (end.kind === 'answer') return 'answered';
-  const { kind, message } = end.failure;
+  const { kind, message, unsent } = end.failure;
   if (kind === 'status') return message.includes('no leader') ? 'leaderless' : 'answered';
   if (kind === 'deadline') return 'hung';
-  if (message.startsWith('no connection within')) return 'silent';
+  if (unsent === 'silent') return 'silent';
   // A proxy, such as that of Docker for a published port, accepts the connection and closes it.
-  return kind === 'never-sent' && /ECONNRE|EPIPE|closed before|disconnected before/.test(message)
-    ? 'refused'
-    : 'lost';
+  return unsent === 'closed' ? 'refused' : 'lost';
 }
 
 export interface TimedRead {

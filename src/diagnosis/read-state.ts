@@ -8,9 +8,9 @@ import type { ClusterState, MemberState, Status } from './state.ts';
 import type { EtcdTarget } from '../etcd/client.ts';
 import { BrokenCluster } from '../etcd/broken-cluster.ts';
 import { inAnotherCluster } from '../etcd/by-cluster.ts';
+import { isUncommitted } from '../etcd/classify.ts';
 import { endpointText } from '../etcd/endpoint.ts';
 import { EtcdError, needsLogin } from '../etcd/error.ts';
-import { unansweredLogin } from '../etcd/explain-silence.ts';
 import { type MemberVersion, readVersion } from '../etcd/read-version.ts';
 
 /** How to reach a member. */
@@ -38,6 +38,8 @@ interface Asked {
   readonly version?: MemberVersion | undefined;
   /** Those of the whole cluster. */
   readonly alarms?: readonly Alarm[] | undefined;
+  /** It told its status, but could not list the alarms, which goes through the log. */
+  readonly cannotCommit?: boolean;
 }
 
 /** Asks all members for their status; throws a `DrillError` if none answers. */
@@ -52,7 +54,7 @@ export async function lookAt(targets: readonly StateTarget[]): Promise<Look> {
   const refusing = errors.filter(needsLogin);
   if (refusing.length > 0)
     throw new DrillError(`${refusing.join(', ')}: log in as root with \`--user\`.`);
-  if (all.length === 0) throw nobodyAnswers(errors.join(', '));
+  if (all.length === 0) throw nobodyAnswers(asked, errors.join(', '));
   const downgradesTo = all.find((each) => each.downgradesTo !== undefined)?.downgradesTo;
   const terms = all.flatMap((each) => (each.leader === each.memberId ? each.raftTerm : []));
   const state = {
@@ -65,9 +67,8 @@ export async function lookAt(targets: readonly StateTarget[]): Promise<Look> {
   return { state, term: terms.length > 0 ? Math.max(...terms) : undefined };
 }
 
-function nobodyAnswers(errors: string): DrillError {
-  // A member lists alarms through the log, and only after it has told its status.
-  if (/Alarm on \S+ failed: [^)]*(timed out|no answer within|no leader)/.test(errors))
+function nobodyAnswers(asked: readonly Asked[], errors: string): DrillError {
+  if (asked.some(({ cannotCommit }) => cannotCommit))
     return new BrokenCluster(
       `no member that answers can commit: ${errors}`,
       'Read the logs of the members, and check their disks and the connections between their peer ports',
@@ -118,12 +119,14 @@ async function ask(target: StateTarget): Promise<Asked> {
     endpoint: endpointText({ scheme: tls ? 'https' : 'http', address }),
     ...(inPod && { inPod }),
   };
+  let hasTold = false;
   try {
     const [told, version] = await Promise.all([
       // A slow member is not a dead one.
       admin.status(patientMs),
       readVersion(target).catch(() => undefined),
     ]);
+    hasTold = true;
     const { clusterId: otherCluster, memberId: id, isLearner } = told;
     if (target.isSplitOff || otherCluster !== (target.clusterId ?? otherCluster)) {
       const status = { unseen: inAnotherCluster(otherCluster) };
@@ -136,7 +139,11 @@ async function ask(target: StateTarget): Promise<Asked> {
     return { member: { ...member, id, isLearner, status }, told, version, alarms };
   } catch (error) {
     const isReached = await acceptsConnections(error, address);
-    return { member: { ...member, isReached, status: { unseen: messageOf(error) } } };
+    const cannotCommit =
+      hasTold &&
+      error instanceof EtcdError &&
+      isUncommitted({ kind: error.kind, message: error.details });
+    return { member: { ...member, isReached, status: { unseen: messageOf(error) } }, cannotCommit };
   }
 }
 
@@ -160,9 +167,9 @@ function statusOf(told: MemberStatus): Status {
 /** A member that has not caught up accepts connections, but says nothing. */
 async function acceptsConnections(error: unknown, address: string): Promise<boolean> {
   if (!(error instanceof EtcdError)) return false;
-  if (error.kind !== 'never-sent' || unansweredLogin.test(error.message)) return true;
+  if (error.kind !== 'never-sent' || error.unsent === 'login-waits') return true;
   return (
-    error.message.includes('no connection within') && (await ownAddress(address)) !== undefined
+    error.unsent === 'silent' && (await ownAddress(address)) !== undefined
   );
 }
 

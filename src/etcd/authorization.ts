@@ -1,7 +1,7 @@
 import { randomInt } from 'node:crypto';
 import { fromBinary } from '@bufbuild/protobuf';
 import { call } from './call.ts';
-import type { CallFailure } from './classify.ts';
+import { type CallFailure, isUncommitted, type Unsent } from './classify.ts';
 import { type Connection, openConnection, type Tls } from './connection.ts';
 import { Auth, AuthenticateResponseSchema } from './proto/etcd_pb.js';
 import { encoded } from './requests.ts';
@@ -20,7 +20,7 @@ export interface Credentials {
 /** The headers of an authenticated call (names and values in turn), or why there are none. */
 export type Authorized =
   | { readonly kind: 'headers'; readonly headers: readonly string[] }
-  | { readonly kind: 'refused'; readonly message: string };
+  | { readonly kind: 'refused'; readonly message: string; readonly unsent?: Unsent | undefined };
 
 /** One user's token for one connection, requested when it is first needed. */
 export interface Authorization extends Pick<Credentials, 'loginWithinMs'> {
@@ -70,7 +70,7 @@ export function openAuthorization(connection: Connection, credentials: Credentia
     }
     if (end.message === notEnabled) return { kind: 'headers', headers: [] };
     const message = `could not authenticate as ${credentials.user}: ${end.message}`;
-    return { kind: 'refused', message };
+    return { kind: 'refused', message, unsent: isUncommitted(end) ? 'login-waits' : end.unsent };
   }
 }
 

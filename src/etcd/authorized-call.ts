@@ -27,7 +27,7 @@ export async function authorizedCall(
     const authorized = await authorization.headers(loginWithinMs ?? leftMs());
     if (loginWithinMs !== undefined) endsMs = performance.now() + options.deadlineMs;
     if (authorized.kind === 'refused')
-      return { kind: 'failure', failure: { kind: 'never-sent', message: authorized.message } };
+      return { kind: 'failure', failure: { ...authorized, kind: 'never-sent' } };
     const metadata = [...(options.metadata ?? []), ...authorized.headers];
     return call(connection, path, framed, { ...options, deadlineMs: leftMs(), metadata });
   };

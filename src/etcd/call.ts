@@ -35,8 +35,8 @@ export function call(
     };
     const fail = (failure: CallFailure): void => settle({ kind: 'failure', failure });
     const timer = setTimeout(onDeadline, options.deadlineMs);
-    const withdraw = connection.acquire((acquired, error) => {
-      if (acquired === undefined) return fail({ kind: 'never-sent', message: error });
+    const withdraw = connection.acquire((acquired, error, unsent) => {
+      if (acquired === undefined) return fail({ kind: 'never-sent', message: error, unsent });
       session = acquired;
       sentMs = performance.now();
       stream = openStream(acquired, path, options.metadata ?? [], {
@@ -57,7 +57,7 @@ export function call(
       if (stream === undefined || session === undefined) {
         withdraw();
         const waited = `no connection within ${Math.round(options.deadlineMs)} ms`;
-        return fail({ kind: 'never-sent', message: waited });
+        return fail({ kind: 'never-sent', message: waited, unsent: 'silent' });
       }
       stream.cancel();
       // If nothing arrived since then, the connection may be dead.

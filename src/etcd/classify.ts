@@ -15,7 +15,21 @@ export type CallFailure = (
 ) & {
   /** drill ended the call, because an answer was larger than the caller allows. */
   readonly isTooLarge?: true;
+  readonly unsent?: Unsent | undefined;
 };
+
+/**
+ * Why a call was never sent, if that is known.
+ *
+ * - `silent`: no connection came about in time;
+ * - `closed`: the other side refused or closed the connection;
+ * - `login-waits`: the member accepted the connection, but needs a leader to issue a token.
+ */
+export type Unsent = 'silent' | 'closed' | 'login-waits';
+
+/** Whether a member got a request that goes through its log, and could not commit it. */
+export const isUncommitted = ({ kind, message }: Pick<CallFailure, 'kind' | 'message'>): boolean =>
+  kind === 'deadline' || (kind === 'status' && /timed out|no leader/.test(message));
 
 type FailedStatus = Exclude<Outcome['status'], 'ok'>;
 

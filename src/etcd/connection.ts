@@ -1,6 +1,6 @@
 import { connect, type ClientHttp2Session } from 'node:http2';
 import { connect as connectSocket, isIP } from 'node:net';
-import { messageOf } from '../lib/errors.ts';
+import { codeOf, messageOf } from '../lib/errors.ts';
 import { routeTo } from './route.ts';
 
 /** PEM files; without `ca`, Node's certificate authorities are used. */
@@ -46,7 +46,7 @@ export interface Session {
 }
 
 /** Gets a session, or the reason why there is none. May be called immediately. */
-export type Waiter = (session: Session | undefined, error: string) => void;
+export type Waiter = (session: Session | undefined, error: string, unsent?: 'closed') => void;
 
 /**
  * A connection to one endpoint. The first call opens it, and reopens it without delay after a loss. It
@@ -69,6 +69,8 @@ const maxAttempts = 3;
 const windowBytes = 16 << 20;
 /** In MB. Above Node's default of 10 in unsent requests, it refuses the answers, as if etcd had failed. */
 const maxSessionMemory = 1 << 20;
+
+const closingCodes = new Set<unknown>(['ECONNREFUSED', 'ECONNRESET', 'EPIPE']);
 
 export function openConnection(address: string, tls?: Tls): Connection {
   let current: Session | undefined;
@@ -120,20 +122,27 @@ export function openConnection(address: string, tls?: Tls): Connection {
           })
         : connect('http://localhost', { ...options, createConnection: () => connectSocket(path) });
     let error = 'connection closed before the HTTP/2 handshake';
+    let isClosed = true;
+    const note = (cause: Error): void => {
+      error = complaint(cause);
+      isClosed = closingCodes.has(codeOf(cause));
+    };
     sessions.add(http2);
     attempts.push(http2);
     const lost = (): void => {
       if (!sessions.delete(http2)) return;
       if (current?.http2 === http2) current = undefined;
       attempts = attempts.filter((other) => other !== http2);
-      if (attempts.length === 0) settle(undefined, route?.failure()?.reason ?? error);
+      if (attempts.length > 0) return;
+      const onRoute = route?.failure()?.reason;
+      settle(undefined, onRoute ?? error, isClosed && onRoute === undefined ? 'closed' : undefined);
     };
-    http2.on('error', (cause) => (error = complaint(cause)));
+    http2.on('error', note);
     http2.once('close', lost);
     // A missing client certificate is reported only after the TLS handshake, on the socket.
     http2.once('connect', (_session, socket) => {
       socket.once('error', (cause) => {
-        error = complaint(cause);
+        note(cause);
         lost();
       });
     });
@@ -155,11 +164,11 @@ export function openConnection(address: string, tls?: Tls): Connection {
     attempt();
   }
 
-  function settle(session: Session | undefined, error: string): void {
+  function settle(session: Session | undefined, error: string, unsent?: 'closed'): void {
     clearTimeout(nextAttempt);
     const settled = waiters;
     waiters = new Set();
-    for (const waiter of settled) waiter(session, error);
+    for (const waiter of settled) waiter(session, error, unsent);
   }
 
   function abandonAttempts(): void {

@@ -1,5 +1,5 @@
 import { messageOf } from '../lib/errors.ts';
-import type { CallFailure } from './classify.ts';
+import type { CallFailure, Unsent } from './classify.ts';
 
 /**
  * A failed call. `code` is the gRPC status (-1 if there is none), `details` the message from etcd or the
@@ -10,6 +10,7 @@ export class EtcdError extends Error {
   readonly details: string;
   readonly kind: CallFailure['kind'];
   readonly isTooLarge: boolean;
+  readonly unsent: Unsent | undefined;
   constructor(method: string, member: string, failure: CallFailure) {
     const code = failure.kind === 'status' ? failure.code : -1;
     const status = code < 0 ? '' : ` (gRPC code ${code})`;
@@ -19,6 +20,7 @@ export class EtcdError extends Error {
     this.details = failure.message;
     this.kind = failure.kind;
     this.isTooLarge = failure.isTooLarge === true;
+    this.unsent = failure.unsent;
   }
 }
 

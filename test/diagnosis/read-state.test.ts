@@ -92,7 +92,8 @@ test('a member that has not caught up accepts connections, but does not answer',
   const status = async (): Promise<never> => {
     throw new EtcdError('Status', 'm2', {
       kind: 'never-sent',
-      message: 'no connection within 9 s',
+      message: 'nothing yet',
+      unsent: 'silent',
     });
   };
   const silent = { name: 'm2', admin: { ...admin, status } };

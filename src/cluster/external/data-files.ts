@@ -29,6 +29,8 @@ export interface DataFiles {
   readonly spare: 'open' | 'deleted' | 'none';
   /** What it may use on the disk of its log. */
   readonly freeBytes: number | undefined;
+  /** The same on the disk of its database. */
+  readonly freeDataBytes: number | undefined;
   /** The certificates, keys and authorities that it loads at its start, and that are gone or empty. */
   readonly missing: readonly string[];
   /** Those that only another user may read, and its database if it is such a file. */
@@ -61,6 +63,7 @@ for file in "$log"/*.wal "$snap"/*.snap; do
 done
 user=$(stat -Lc %u ${proc})
 echo "disk $(stat -fc '%a %f %S %b' "$log/.") $user"
+echo "room $(stat -fc '%a %f %S %b' "$snap/.") $user"
 owner=$(stat -Lc %u "$snap/db") && [ "$user" != 0 -a "$user" != "$owner" ] && echo "owner $owner"
 # A shared folder may show any owner, so the user itself has the last word. With an ACL, the mode has rights for the group.
 is_denied() {
@@ -123,6 +126,7 @@ export function dataFilesIn(printed: string): DataFiles {
     lacksSnapshot: held.includes('db') && !filled.some((name) => name.endsWith('.snap')),
     spare: spareIn(open),
     freeBytes: freeBytesIn(lines('disk')[0] ?? ''),
+    freeDataBytes: freeBytesIn(lines('room')[0] ?? ''),
     missing: lines('missing'),
     denied: lines('denied'),
     hidesKeys: lines('hidden').length > 0,
@@ -190,13 +194,14 @@ async function needsSnapshot({ log }: DataFiles, target: EtcdTarget): Promise<bo
   return !status || !supports(status.version, 'start without a snapshot file');
 }
 
-export type Remarks = Pick<Machine, 'lacksSpareLog' | 'hidesFiles' | 'doubt'>;
+export type Remarks = Pick<Machine, 'lacksSpareLog' | 'hidesFiles' | 'doubt' | 'freeBytes'>;
 
 /** Findings that do not show that a restart would fail. A lost spare file is even repaired by one. */
 export function remarksOn(files: DataFiles | undefined): Remarks {
   if (files === undefined) return { hidesFiles: true };
-  const { spare, place, hidesKeys, hasOtherOwner } = files;
+  const { spare, place, hidesKeys, hasOtherOwner, freeDataBytes } = files;
   return {
+    ...(freeDataBytes !== undefined && { freeBytes: freeDataBytes }),
     ...(spare === 'deleted' && { lacksSpareLog: true }),
     ...((place === 'unknown' || hidesKeys) && { hidesFiles: true }),
     ...(hasOtherOwner && { doubt: 'its database belongs to another user than its process' }),

@@ -52,7 +52,7 @@ const loggedCauses: readonly (ExitCause & { readonly logs: RegExp })[] = [
     code: 'wrong-version',
     logs: /invalid downgrade|cannot be downgraded|version \S+ is not supported/,
     meaning: 'Its release is too old for its data or its cluster',
-    repair: 'Install the release of the other members, and start it',
+    repair: 'Install the release that last ran with this data, and start it',
   },
   {
     code: 'removed',
@@ -86,7 +86,7 @@ export function causeOf({ hasData }: SilentMachine, exit: Exit): ExitCause {
   const logged = loggedCauses.find(({ logs }) => logs.test(exit.line ?? ''));
   // Whatever else is wrong, a start without data may found an empty cluster.
   if (!hasData) return lostData;
-  if (logged) return logged;
+  if (logged) return logged.code === 'wrong-version' ? withVersion(logged, exit) : logged;
   if (exit.isOutOfMemory)
     return {
       code: 'out-of-memory',
@@ -103,5 +103,16 @@ export function causeOf({ hasData }: SilentMachine, exit: Exit): ExitCause {
     code: 'stopped',
     meaning: 'Its log names no error, so it was probably stopped or killed',
     repair: 'Start it',
+  };
+}
+
+/** The other members may be just as old, so only the data tells which release it needs. */
+function withVersion(cause: ExitCause, { line = '' }: Exit): ExitCause {
+  const [, version] = /(?:cluster version: |version ")(3\.\d+)/.exec(line) ?? [];
+  if (version === undefined) return cause;
+  return {
+    ...cause,
+    meaning: `Its release is too old for its data, which is that of etcd ${version}`,
+    repair: `Install etcd ${version}, and start it`,
   };
 }

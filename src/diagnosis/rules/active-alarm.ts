@@ -80,15 +80,13 @@ function full(state: ClusterState): Problem {
   } as const;
   const align = howToAlignQuotas(state);
   if (align) return { ...problem, remedy: `${align}. Then end the alarm`, commands: [disarm] };
-  return {
-    ...problem,
-    remedy: howToMakeRoom(state),
-    commands: freeSpace(state, 'NOSPACE').commands,
-  };
+  const { room, commands } = freeSpace(state, 'NOSPACE');
+  return { ...problem, remedy: `${room}. ${howToMakeRoom(state)}`, commands };
 }
 
 function howToMakeRoom(state: ClusterState): string {
-  const { how, isCompacted } = freeSpace(state, 'NOSPACE');
+  const { how, isCompacted, lacksRoom } = freeSpace(state, 'NOSPACE');
+  if (lacksRoom) return sentenceCase(how);
   const members = answering(state);
   const quotaBytes = Math.min(...members.map((member) => quotaOf(member) ?? Infinity));
   const ofValues = ifLittleToFree(state, quotaBytes, how);

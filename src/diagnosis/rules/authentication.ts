@@ -30,7 +30,7 @@ export const authentication = defineRule({
         (names) => `whether the v2 API of ${names} answers on another port without a login`,
       );
       const gaps = [...hidden, ...editedFiles(state)];
-      return { problems: bypasses, gaps, passed: 'clients of the v3 API have to log in' };
+      return { problems: [...bypasses, ...openGateways(state)], gaps, passed: 'clients of the v3 API have to log in' };
     }
     if (hasAuth === 'unknown' || needsCertificate === undefined)
       return cannotTell('access', 'whether clients have to log in');
@@ -45,7 +45,7 @@ function byCertificates(state: ClusterState): Judgement {
       showsSettings(member) || (!member.machine.value && settingOf(member, 'listen-client-urls')),
   );
   return {
-    problems: openPeerPorts(state),
+    problems: [...openPeerPorts(state), ...openGateways(state)],
     gaps: knowsPorts ? [] : unreadSettings(state),
     passed: 'clients need a certificate',
   };
@@ -89,6 +89,24 @@ function bypassedLogins(state: ClusterState): Problem[] {
   ];
 }
 
+/** The gateway connects to its member with that member's certificate, whose common name etcd takes as the user. */
+function openGateways(state: ClusterState): Problem[] {
+  const trustsNames = (member: MemberState): boolean =>
+    state.needsCertificate === true || isSwitchedOn(settingOf(member, 'client-cert-auth'));
+  const open = answering(state).filter(
+    (member) => hasFlaw(member.version, '23150') && hasGateway(member) && trustsNames(member),
+  );
+  if (state.hasAuth !== true || open.length === 0) return [];
+  return [
+    {
+      code: 'open-gateway',
+      severity: 'warning',
+      why: `with client certificates and authentication, clients of the gRPC gateway of ${nameList(open)} can act as the user in the member's own certificate (https://github.com/etcd-io/etcd/pull/23150)`,
+      remedy: `Upgrade to a release with the fix: ${fixesOf('23150').join(', ')} or later. Until then, set \`--enable-grpc-gateway=false\`, or make sure that no user has the common name of a member's certificate`,
+    },
+  ];
+}
+
 /** A port that does not show the command line may serve only gRPC, and another one HTTP. */
 const mayHideV2 = (member: Answering): boolean =>
   /^3\.[45]\./.test(member.version) &&
@@ -125,5 +143,7 @@ const servesPlainly = (member: MemberState): boolean =>
   /http:/i.test(settingOf(member, 'listen-client-urls') ?? '') || hasPlainGateway(member);
 
 const hasPlainGateway = (member: MemberState): boolean =>
-  /http:/i.test(settingOf(member, 'listen-client-http-urls') ?? '') &&
+  /http:/i.test(settingOf(member, 'listen-client-http-urls') ?? '') && hasGateway(member);
+
+const hasGateway = (member: MemberState): boolean =>
   isSwitchedOn(settingOf(member, 'enable-grpc-gateway') ?? 'true');

@@ -50,14 +50,14 @@ const withoutMode = (members: readonly MemberState[]): Problem => ({
 });
 
 function overdue(state: ClusterState, quietSeconds: number): Problem {
-  const { how, commands } = freeSpace(state);
+  const { room, how, commands } = freeSpace(state);
   const who =
     compactorOf(state).by === 'unknown' ? 'a job, or a retention in a variable or file,' : 'a job';
   return {
     code: 'not-compacted',
     severity: 'warning',
     why: `nothing was compacted for ${amount(Math.floor(quietSeconds / hourSeconds), 'hour')}: unless ${who} compacts it later, etcd keeps every old revision of every key, and its database only grows`,
-    remedy: `${howToCompact(state)}, and ${how}`,
+    remedy: `${room}. ${howToCompact(state)}, and ${how}`,
     commands,
   };
 }

@@ -104,14 +104,14 @@ function judgeForecast(state: ClusterState, forecast: Forecast, rate: string): J
       `whether etcd is compacted within ${about(leftSeconds)}, before its database is full`,
     );
   const { assumption, isRead } = assumptionOf(state, leftSeconds);
-  const { how, commands } = freeSpace(state);
+  const { room, how, commands } = freeSpace(state);
   const problem: Problem = {
     code: 'fills-up',
     severity:
       leftSeconds < daySeconds && isSteady && isRead && compacts === false ? 'failure' : 'warning',
     member: name,
     why: `${mayReach}. This assumes that clients go on like this, and ${assumption}`,
-    remedy: `${lasting ? `${lasting.remedy}. ` : ''}${howToCompact(state)}, and ${how}`,
+    remedy: `${lasting ? `${lasting.remedy}. ` : ''}${room}. ${howToCompact(state)}, and ${how}`,
     commands,
   };
   return { problems: [problem] };

@@ -1,6 +1,6 @@
 import minorOf from 'semver/functions/minor.js';
 import { amount } from '../../lib/format.ts';
-import { listed as list } from '../../lib/listed.ts';
+import { listed as list, nameList } from '../../lib/listed.ts';
 import { bestRelease, flawsOf, isKnownRelease } from '../../etcd/releases/releases.ts';
 import { drillCommand, etcdctl } from '../commands.ts';
 import { distributionOf } from '../distribution.ts';
@@ -11,7 +11,7 @@ import type { ClusterState } from '../state.ts';
 /** Flaws of the running releases that another release of the same minor version does not have. */
 export const knownFlaws = defineRule({
   name: 'known-flaws',
-  summary: 'No patch release has fewer known flaws, and no downgrade was left enabled',
+  summary: 'The releases work together, no patch release has fewer known flaws, and no downgrade was left enabled',
   needs: ['status'],
   judge(state, members) {
     const versions = [...new Set(members.map(({ status }) => status.value.version))];
@@ -23,6 +23,7 @@ export const knownFlaws = defineRule({
     const downgrade = { code: 'downgrade', what: hiddenDowngrade(state) };
     return {
       problems: [
+        ...skippedMinor(state),
         ...enabledDowngrade(state),
         ...versions.filter(isKnownRelease).flatMap((version) => fixedFlaws(state, version)),
       ],
@@ -34,6 +35,24 @@ export const knownFlaws = defineRule({
     };
   },
 });
+
+/** etcd supports two neighboring minor versions in one cluster, for the time of an upgrade. */
+function skippedMinor(state: ClusterState): Problem[] {
+  const members = answering(state);
+  const minors = members.map(({ version }) => minorOf(version));
+  const [oldest, newest] = [Math.min(...minors), Math.max(...minors)];
+  if (newest - oldest < 2) return [];
+  const on = (minor: number): string =>
+    nameList(members.filter(({ version }) => minorOf(version) === minor));
+  return [
+    {
+      code: 'skipped-minor',
+      severity: 'failure',
+      why: `members run etcd 3.${oldest} (${on(oldest)}) and 3.${newest} (${on(newest)}) at once: etcd supports only neighboring minor versions, and a member may crash or not start again`,
+      remedy: `Take a backup. Then bring every member to 3.${oldest + 1}, one at a time and ${on(newest)} first, before any goes further`,
+    },
+  ];
+}
 
 function fixedFlaws(state: ClusterState, version: string): Problem[] {
   const { release = version } = bestRelease(minorOf(version), state) ?? {};

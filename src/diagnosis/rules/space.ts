@@ -61,7 +61,8 @@ function isAlmostFull({ dbSizeBytes, inUseBytes = dbSizeBytes }: Status, quota: 
 function howToMakeRoom(state: ClusterState, quota: number): Pick<Problem, 'remedy' | 'commands'> {
   const align = howToAlignQuotas(state);
   if (align !== undefined) return { remedy: align };
-  const { how, commands } = freeSpace(state);
+  const { room, how, commands, lacksRoom } = freeSpace(state);
+  if (lacksRoom) return { remedy: `${room}. ${sentenceCase(how)}`, commands };
   const usual = `${sentenceCase(how)}, or ${howToRaiseQuota(state)}`;
-  return { remedy: ifLittleToFree(state, quota, how) ?? usual, commands };
+  return { remedy: `${room}. ${ifLittleToFree(state, quota, how) ?? usual}`, commands };
 }

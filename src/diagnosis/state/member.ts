@@ -62,6 +62,8 @@ export const machine = z.object({
   hidesFiles: z.boolean().optional(),
   /** The file that it has preallocated for its write-ahead log was deleted. */
   lacksSpareLog: z.boolean().optional(),
+  /** What it may still use on the disk of its database. */
+  freeBytes: z.number().optional(),
   /** Its data is part of its container. */
   hasNoVolume: z.boolean().optional(),
   /** Only for k3s, RKE2 and k0s: whether it would join another server if it had no data. */

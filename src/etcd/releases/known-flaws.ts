@@ -6,6 +6,8 @@ interface Row {
   readonly affects: string;
   /** Only clusters with one member, or with authentication, are concerned. */
   readonly only?: 'single' | 'auth';
+  /** The releases with its fix that are newer than all that the tables cover. */
+  readonly laterFixes?: readonly string[];
   /** Where it is described, if its id is neither an issue, a pull request nor an advisory of etcd. */
   readonly source?: string;
 }
@@ -171,6 +173,12 @@ export const knownFlaws = {
     23024: {
       what: 'lets a user who may read or delete one key do so with all later keys',
       affects: '<3.5.37 || 3.6.0 - 3.6.17 || 3.7.0 - 3.7.4',
+      only: 'auth',
+    },
+    23150: {
+      what: 'lets clients of the gRPC gateway act as the user in the certificate of the member',
+      affects: '<3.5.38 || 3.6.0 - 3.6.18 || 3.7.0 - 3.7.5',
+      laterFixes: ['3.5.38', '3.6.19', '3.7.6'],
       only: 'auth',
     },
     'GHSA-3wh4-j44w-pg92': {

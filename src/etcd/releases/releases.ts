@@ -33,12 +33,14 @@ export function hasFlaw(version: string, id: FlawId): boolean {
 }
 
 /** Where a flaw ends: the first release without it of each minor version that does not get it back. */
-export const fixesOf = (id: FlawId): string[] =>
-  releases.filter((release, index) => {
+export const fixesOf = (id: FlawId): string[] => [
+  ...releases.filter((release, index) => {
     const before = releases[index - 1];
     const rest = releases.slice(index).filter((later) => minorOf(later) === minorOf(release));
     return before !== undefined && hasFlaw(before, id) && !rest.some((later) => hasFlaw(later, id));
-  });
+  }),
+  ...(flaws.find((flaw) => flaw.id === id)?.laterFixes ?? []),
+];
 
 /**
  * The release of a minor version with the fewest flaws that matter to a cluster, and what it can lose. All flaws count: an

@@ -35,6 +35,7 @@ const healthy: DataFiles = {
   lacksSnapshot: false,
   spare: 'open',
   freeBytes: 1e9,
+  freeDataBytes: 1e9,
   missing: [],
   denied: [],
   hidesKeys: false,
@@ -59,7 +60,7 @@ describe.runIf(process.platform === 'linux')('the files of a running etcd', () =
     ['rm d/member/snap/db', { place: 'other', deleted: [expect.stringMatching(/\/db$/)] }],
     ['rm $(wal 2)', { place: 'other', deleted: [expect.stringMatching(/2\.wal$/)] }],
   ])('after `%s`', ([change, found]) => {
-    expect(after(change)).toEqual({ ...healthy, freeBytes: expect.any(Number), ...found });
+    expect(after(change)).toEqual({ ...healthy, freeBytes: expect.any(Number), freeDataBytes: expect.any(Number), ...found });
   });
 
   /** etcd runs as 998, and these files belong to root. */
@@ -71,6 +72,7 @@ describe.runIf(process.platform === 'linux')('the files of a running etcd', () =
     expect(files.denied).toEqual([]);
     expect(remarksOn(files)).toEqual({
       doubt: 'its database belongs to another user than its process',
+      freeBytes: expect.any(Number),
     });
   });
 

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { exitIn } from '../../../src/cluster/external/describe/read-end.ts';
 import { explainOutage } from '../../../src/diagnosis/down/explain-down.ts';
 import type { Exit, SilentMember } from '../../../src/diagnosis/state/silent-member.ts';
 import { down, findingOf, kubernetes } from '../../fixtures/cluster-state.ts';
@@ -64,6 +65,24 @@ test.for([
   [unread, 'unread'],
 ] as const)('explains a member by its state: %j', ([member, code]) => {
   expect(explain(true, member).map((each) => each.code)).toEqual([code]);
+});
+
+test.for([
+  [
+    '{"level":"fatal","caller":"membership/downgrade.go:69","msg":"invalid downgrade; server version is lower than determined cluster version","current-server-version":"3.5.16","determined-cluster-version":"3.7"}',
+    '3.7',
+  ],
+  [
+    '2027-01-09 22:25:45.784257 C | etcdserver/membership: cluster cannot be downgraded (current version: 3.4.23 is lower than determined cluster version: 3.5).',
+    '3.5',
+  ],
+  ['panic: version "3.7.0" is not supported', '3.7'],
+] as const)('names the version of the data if all releases are too old: %#', ([line, version]) => {
+  const exit = exitIn({ code: 1, lines: [line] });
+  const [first] = explain(false, ...['m1', 'm2', 'm3'].map((name) => silent(name, exit)));
+  expect(first?.remedy).toBe(
+    `Its release is too old for its data, which is that of etcd ${version}. Install etcd ${version}, and start it`,
+  );
 });
 
 test('shows the exit code and the fatal line', () => {

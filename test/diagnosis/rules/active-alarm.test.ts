@@ -50,6 +50,20 @@ test('compacts, defragments the leader last, and only then ends the alarm', () =
   });
 });
 
+test.for([
+  [undefined, 'or etcd crashes: check that with `df`', true],
+  [200 * 2 ** 20, 'which is there', true],
+  [30 * 2 ** 20, 'and a reserve, but m2 has only 30 MiB free', false],
+] as const)('first says how much room a defragmentation needs: %j', ([freeBytes, end, mayGoOn]) => {
+  const status = { dbSizeBytes: 2 ** 26, quotaBytes: 2 ** 26, inUseBytes: 60 * 2 ** 20 };
+  const all = { status, machine: { freeBytes: 2 ** 30 } };
+  const found = findingOf('active-alarm', { ...full, all, m2: { machine: { freeBytes } } });
+  expect(found?.remedy.split('. ')[0]).toBe(
+    `A defragmentation needs room for a copy of 60 MiB on the disk of each member, ${end}`,
+  );
+  expect(found?.commands?.some((each) => each.includes('defrag'))).toBe(mayGoOn);
+});
+
 test('saves the odd member before it is replaced', () => {
   expect(findingOf('active-alarm', { alarms: [corrupt], ...oddM3 })).toMatchObject({
     commands: [

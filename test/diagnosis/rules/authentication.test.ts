@@ -17,6 +17,17 @@ test.for<Case>([
     { ...certified, m2: { machine: { fileChangedAtMs: agoMs(0) } } },
     'unseen config-file',
   ],
+  ['logins and certificates, with the gateway', { needsCertificate: true }, 'warning open-gateway'],
+  [
+    'logins and certificates, without the gateway',
+    { needsCertificate: true, all: { machine: { settings: { 'enable-grpc-gateway': 'false' } } } },
+    'passed',
+  ],
+  [
+    'logins and certificates, with a repaired gateway',
+    { needsCertificate: true, all: { status: { version: '3.7.6' } } },
+    'passed',
+  ],
   ['neither', { hasAuth: false, needsCertificate: false }, 'warning open'],
   ['no answer to a login', { hasAuth: 'unknown' }, 'unseen access'],
   [

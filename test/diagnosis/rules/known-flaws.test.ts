@@ -5,6 +5,8 @@ test.for<Case>([
   ['the newest release', {}, 'passed'],
   ['an old one', { m2: { status: { version: '3.7.0' } } }, 'warning fixed-flaws'],
   ['an unknown one', { m2: { status: { version: '3.7.99' } } }, 'unseen unknown-release'],
+  ['3.6 beside 3.7', { m2: { status: { version: '3.6.18' } } }, 'passed'],
+  ['3.5 beside 3.7', { m2: { status: { version: '3.5.37' } } }, 'failure skipped-minor'],
   ['a downgrade that etcd does not tell', { isDowngradeUnknown: true }, 'unseen downgrade'],
   [
     'a downgrade to 3.4',

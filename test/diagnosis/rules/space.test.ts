@@ -26,7 +26,7 @@ test('names the prefix that fills it', () => {
     }),
   ).toMatchObject({
     why: 'the database of m1 uses 95% of its quota of 2 GiB (most of it is below /jobs/ if all 250 keys there are as large as the first 10): nobody can write once it is full',
-    remedy: expect.stringMatching(/^A sample of keys suggests/),
+    remedy: expect.stringMatching(/\. A sample of keys suggests/),
   });
 });
 

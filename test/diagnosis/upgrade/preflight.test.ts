@@ -355,7 +355,7 @@ describe('rejects an upgrade', () => {
       cluster({ members: [member('m1', { dbSizeBytes: 9000, id: 'ab' })] }),
       '3.6.17',
       'the database of m1 uses 90% of its quota of 9.8 KiB: nobody can write once it is full',
-      'Free space in this order, or restart all members with a larger `--quota-backend-bytes` (inside their `--config-file` or as `ETCD_…` variables, if they are set up that way): `etcdctl compact 8122 --physical --command-timeout 10m`, `etcdctl defrag --command-timeout 10m`.',
+      'A defragmentation needs room for a copy of 8.8 KiB on the disk of each member, or etcd crashes: check that with `df`. Free space in this order, or restart all members with a larger `--quota-backend-bytes` (inside their `--config-file` or as `ETCD_…` variables, if they are set up that way): `etcdctl compact 8122 --physical --command-timeout 10m`, `etcdctl defrag --command-timeout 10m`.',
     ],
     [
       'certificates',
