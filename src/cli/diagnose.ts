@@ -2,7 +2,16 @@ import { machinesIn } from '../cluster/external/machines.ts';
 import { outageOf, readAttendance, showsOutage } from '../cluster/external/read-attendance.ts';
 import { ifBroken } from '../etcd/broken-cluster.ts';
 import type { EtcdTarget } from '../etcd/client.ts';
-import { type Diagnosis, diagnose, diagnoseBroken, diagnoseOutage } from '../diagnosis/diagnose.ts';
+import {
+  type Diagnosis,
+  diagnose,
+  diagnoseBroken,
+  diagnoseOutage,
+  onlyProblems,
+} from '../diagnosis/diagnose.ts';
+import { explainOutage } from '../diagnosis/down/explain-down.ts';
+import { findExpiredPeers, usualPeerPort } from '../diagnosis/expired-peers.ts';
+import { explainStranded } from '../diagnosis/explain-unserved.ts';
 import { silent, unreadMachines } from '../diagnosis/members.ts';
 import { readCluster } from '../diagnosis/read-cluster.ts';
 import { readPrefixes } from '../diagnosis/read-prefixes.ts';
@@ -16,6 +25,8 @@ import { accessFlags, on, readPlaces, readTargets } from './access.ts';
 import { command, json } from './command.ts';
 import { brokenText, diagnosisText } from './diagnose/diagnosis-text.ts';
 import { loginOf } from './diagnose/login.ts';
+import { lookAtDisks } from './diagnose/look-at-disks.ts';
+import { peerPortsOf } from './diagnose/peer-ports.ts';
 import { readBackups } from './diagnose/read-backups.ts';
 import { readSavedState, saveState } from './diagnose/saved-state.ts';
 import type { FlagTable, FlagValues } from './flags.ts';
@@ -92,22 +103,44 @@ function report(diagnosis: Diagnosis, lines: readonly string[], given: Flags): E
 async function examine(given: Flags): Promise<ClusterState | Diagnosis> {
   const named = await readTargets(given, process.env);
   const { on: clusterFile } = given;
-  if (clusterFile === undefined)
-    return read(named, given).catch((error: unknown) => diagnoseBroken(ifBroken(error)));
+  if (clusterFile !== undefined) return examineFile(clusterFile, named, given);
+  const state = await read(named, given).catch(ifForUser);
+  if (!(state instanceof DrillError)) return state;
+  const expired = await findExpiredPeers(named.flatMap(usualPeerPort));
+  return expired.length > 0 ? onlyProblems(expired) : diagnoseBroken(ifBroken(state));
+}
+
+/** The same with what hosts, containers or pods show. */
+async function examineFile(
+  clusterFile: string,
+  named: readonly EtcdTarget[],
+  given: Flags,
+): Promise<ClusterState | Diagnosis> {
   const places = await readPlaces(given, process.env);
-  const [state, attendance] = await Promise.all([
+  const [state, attendance, disks] = await Promise.all([
     read(named, given).catch(ifForUser),
     readAttendance(places),
+    lookAtDisks(places),
   ]);
+  // Every rule would take the empty cluster for the right one.
+  const stranded = explainStranded(disks, clusterFile);
+  if (stranded.length > 0) return onlyProblems(stranded);
   const outage = outageOf(attendance, clusterFile, places.length);
   if (state instanceof DrillError) {
-    if (!showsOutage(attendance)) return diagnoseBroken(ifBroken(state), outage.silent);
+    const expired = outage.hasQuorum ? [] : await findExpiredPeers(await peerPortsOf(places));
+    const down = showsOutage(attendance) ? explainOutage(outage) : [];
+    if (expired.length > 0) return onlyProblems([...expired, ...down]);
+    if (down.length === 0) return diagnoseBroken(ifBroken(state), outage.silent);
     if (outage.hasQuorum) warnings.write(`drill: Warning: ${state.message}\n`);
     return diagnoseOutage(outage);
   }
   // Then that is the state of the member that runs alone.
   if (outage.alone.length > 0 && !outage.hasQuorum) return diagnoseOutage(outage);
-  return { ...state, ...(outage.silent.length > 0 && { silentMembers: outage.silent }) };
+  return {
+    ...state,
+    ...(disks.length > 0 && { disks }),
+    ...(outage.silent.length > 0 && { silentMembers: outage.silent }),
+  };
 }
 
 async function read(named: readonly EtcdTarget[], given: Flags): Promise<ClusterState> {

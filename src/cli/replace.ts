@@ -20,6 +20,7 @@ import { command } from './command.ts';
 import { loginOf } from './diagnose/login.ts';
 import { flag } from './flag.ts';
 import { performRepair } from './repair.ts';
+import { requireRightData } from './replace-data.ts';
 import { breakLock, operatorPaused } from './restore/restore-flags.ts';
 import { print, program, say } from './screen.ts';
 
@@ -30,6 +31,7 @@ const flags = {
   on: { ...on, required: true },
   yes: flag.switch('Perform the plan'),
   script: flag.switch('Print the steps as a shell script instead'),
+  'trust-leader': flag.switch('Copy the data of the leader even if it may be wrong'),
   'operator-paused': operatorPaused,
   'break-lock': breakLock,
   output: flag.text('DIR', 'Write the report to a new folder in DIR', { otherwise: 'reports' }),
@@ -43,11 +45,13 @@ export default command({
   },
   notes: [
     'It works on systemd units, containers, pods and kubeadm, while the other members have a quorum. The old data is moved aside, and the configuration of the member stays as it is.',
+    'It first compares the voters that stay, and refuses if they differ, or if they began empty while the member has the data.',
     'If it is interrupted, run it again. It also adds a member that is not in the member list.',
   ],
   exitCodes: {
     0: 'The member was replaced, or the plan was printed',
     1: 'The new member differs from the others',
+    2: 'The member was replaced, but its data may be wrong or could not be compared',
     3: 'It was refused, or a step failed',
   },
   async run({
@@ -56,6 +60,7 @@ export default command({
     yes,
     script,
     output = 'reports',
+    'trust-leader': isTrusted,
     'operator-paused': isOperatorPaused,
     'break-lock': mayBreak,
   }) {
@@ -68,12 +73,24 @@ export default command({
       announce: printSteps(process.stderr),
       isOperatorPaused,
     });
-    const others = places.filter((each) => each !== place).map(({ target }) => target);
-    const standing = await readStanding(host.member, others, file);
+    const others = places.filter((each) => each !== place);
+    const targets = others.map(({ target }) => target);
+    const found = await readStanding(host.member, targets, file);
+    const { standing, notices, verdict } = await requireRightData(
+      { name: host.member.name, place, others, standing: found, clusterFile: file },
+      isTrusted,
+    );
     const lock = newLock('replace', mayBreak, opened);
-    const steps = await replaceSteps({ place, host, standing, lock, etcdctl: etcdctlFor(file) });
-    const plan = planOf(host, standing, others.length);
-    const again = `${program()} replace ${quoted(member)} --on ${quoted(file)}${isOperatorPaused ? ' --operator-paused' : ''} --yes`;
+    const steps = await replaceSteps({
+      place,
+      host,
+      standing,
+      lock,
+      verdict,
+      etcdctl: etcdctlFor(file),
+    });
+    const plan = [...planOf(host, standing, others.length), ...notices];
+    const again = `${program()} replace ${quoted(member)} --on ${quoted(file)}${isTrusted ? ' --trust-leader' : ''}${isOperatorPaused ? ' --operator-paused' : ''} --yes`;
     if (script) requireScriptable(file);
     if (script) return print(scriptOf([...plan, scriptNeeds], steps));
     if (!yes) return await showPlan(plan, steps, again);

@@ -51,7 +51,9 @@ function parseJson(line: string): Omit<LogLine, 'electedAtTerm'> {
       fields['force-new-cluster'] === true && String(fields['data-dir']).endsWith('-tmp');
     return { level: 'info', message: fields['msg'], starts: isCopy ? 'copy' : 'member' };
   }
-  const why = [fields['error'], fields['panic'], fields['determined-cluster-version']].filter((field) => typeof field === 'string');
+  const why = [fields['error'], fields['panic'], fields['determined-cluster-version']].filter(
+    (field) => typeof field === 'string',
+  );
   return { level: levelOf(fields), message: [fields['msg'], ...why].join(': ') };
 }
 

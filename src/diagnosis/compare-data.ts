@@ -1,9 +1,13 @@
 import { setTimeout as pause } from 'node:timers/promises';
+import { crc32 } from 'node:zlib';
 import type { MemberStatus } from '../etcd/admin-answers.ts';
 import { type EtcdAdmin, patientMs } from '../etcd/admin.ts';
+import type { EtcdClient } from '../etcd/client.ts';
 import { compareHashes } from '../etcd/compare-hashes.ts';
 import { compareUnhashed, type ListingAdmin } from '../etcd/compare-unhashed.ts';
+import { EtcdError, isCompacted } from '../etcd/error.ts';
 import { emptied, type HashedMember, hashInTurn, mostHashedBytes } from '../etcd/hash-in-turn.ts';
+import { readPages } from '../etcd/read-keys.ts';
 import type { Data, Status } from './state.ts';
 
 type HashingAdmin = Parameters<typeof hashInTurn>[0][number]['admin'];
@@ -54,9 +58,6 @@ function mayLoadSnapshot(first: MemberStatus, last: MemberStatus): boolean {
   return Math.min(first.revision, last.revision) <= 1 && !isEmpty;
 }
 
-export const agrees = (comparison: Comparison): boolean =>
-  [...comparison.values()].every(({ differsFrom }) => differsFrom.length === 0);
-
 /** Adds the hashes of voters, if they can be compared, and the differences in these. */
 export async function addHashes(
   before: Comparison,
@@ -73,8 +74,39 @@ export async function addHashes(
   });
 }
 
+/** The same by reading every key at one revision, which delays no write and works across releases. */
+export async function addDigests(
+  before: Comparison,
+  voters: readonly { readonly id: string; readonly client: EtcdClient }[],
+): Promise<Comparison> {
+  const revision = Math.max(...voters.map(({ id }) => before.get(id)?.revision ?? 0));
+  try {
+    const hashes = await Promise.all(voters.map(({ client }) => digestOf(client, revision)));
+    return amended(before, voters, (index) => {
+      const others = voters.filter((_, at) => hashes[at] !== hashes[index]);
+      return { hash: hashes[index], notHashed: undefined, differsFrom: others.map(({ id }) => id) };
+    });
+  } catch (error) {
+    if (!(error instanceof EtcdError)) throw error;
+    const notHashed = { error: error.message, isTransient: isCompacted(error) };
+    return amended(before, voters, () => ({ hash: undefined, notHashed }));
+  }
+}
+
+async function digestOf(client: EtcdClient, revision: number): Promise<number> {
+  let digest = 0;
+  for await (const page of readPages(client, { revision }))
+    for (const { key, value, createRevision, modRevision, version, lease } of page) {
+      const facts = [key.length, value.length, createRevision, modRevision, version, lease];
+      digest = crc32(Buffer.concat([Buffer.from(facts.join()), key, value]), digest);
+    }
+  return digest;
+}
+
+export type Hashable = Pick<Status, 'version' | 'dbSizeBytes' | 'inUseBytes'>;
+
 /** `isUrgent`: an alarm has stopped all writes, so none is delayed. */
-export function whyNotToHash(voters: readonly Status[], isUrgent = false): string | undefined {
+export function whyNotToHash(voters: readonly Hashable[], isUrgent = false): string | undefined {
   const largest = Math.max(...voters.map((each) => each.inUseBytes ?? each.dbSizeBytes));
   if (largest > mostHashedBytes && !isUrgent)
     return `hashing more than ${mostHashedBytes / 2 ** 20} MiB would delay writes`;
@@ -112,7 +144,10 @@ function amended(
   return new Map(
     [...before].map(([id, data]) => {
       const index = voters.findIndex((each) => each.id === id);
-      return [id, index < 0 ? data : { ...data, ...found(index) }];
+      if (index < 0) return [id, data];
+      const more = found(index);
+      const differsFrom = [...data.differsFrom, ...(more.differsFrom ?? [])];
+      return [id, { ...data, ...more, differsFrom }];
     }),
   );
 }

@@ -27,7 +27,9 @@ export function roomToDefragment(state: Pick<ClusterState, 'members'>): {
     members.length > 0 && members.every(({ machine }) => machine.value?.freeBytes !== undefined);
   return {
     isLacking: false,
-    text: isKnown ? `${needs}, which is there` : `${needs}, or etcd crashes: check that with \`df\``,
+    text: isKnown
+      ? `${needs}, which is there`
+      : `${needs}, or etcd crashes: check that with \`df\``,
   };
 }
 

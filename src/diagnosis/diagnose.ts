@@ -62,7 +62,8 @@ export const diagnoseBroken = (
 /** The same if hosts or containers tell why members are down. */
 export const diagnoseOutage = (outage: Outage): Diagnosis => onlyProblems(explainOutage(outage));
 
-function onlyProblems(problems: readonly Problem[]): Diagnosis {
+/** The same for any problems that must be solved before the rest matters. */
+export function onlyProblems(problems: readonly Problem[]): Diagnosis {
   const rule = 'unhealthy-member';
   const code = 'broken-cluster';
   return {

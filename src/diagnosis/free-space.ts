@@ -21,10 +21,7 @@ interface Advice {
 }
 
 /** How to shrink the databases, in the order that this cluster needs; `alarm` is also ended. */
-export function freeSpace(
-  state: State,
-  alarm?: 'NOSPACE',
-): Advice {
+export function freeSpace(state: State, alarm?: 'NOSPACE'): Advice {
   const members = takingCommands(state);
   const compactTo = safeRevision(state);
   const compacted = Math.max(compactedTo(state), state.newestWrites.value?.compactedUpTo ?? 0);

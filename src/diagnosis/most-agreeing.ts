@@ -1,19 +1,25 @@
+import { type Agreement, agreementOf } from './data/agreement.ts';
 import { hasAlarm, isVoter } from './members.ts';
 import type { ClusterState, MemberState } from './state.ts';
 
-/** The voters that have the same data as a majority of all voters. */
-export function mostAgreeing({
-  members,
-  listed,
-}: Pick<ClusterState, 'members' | 'listed'>): MemberState[] {
-  const voters = listed.filter(isVoter).length;
+type Roll = Pick<ClusterState, 'members' | 'listed'>;
+
+/** Whose data is right, of the members whose data was compared. */
+export function agreementIn({ members, listed }: Roll): Agreement<MemberState> {
   // One that hides a part of its data must not help either side to a majority.
   const isDisputed = members.some(({ data }) => data.value?.lacks !== undefined);
-  const known = members
-    .filter(isVoter)
-    .filter(({ data }) => data.value && !(isDisputed && data.value.hidesUsersOrLeases));
-  return known.filter((one) => known.filter((other) => !differ(one, other)).length > voters / 2);
+  return agreementOf(
+    members.filter(({ data }) => data.value),
+    {
+      voters: listed.filter(isVoter).length,
+      differ,
+      votes: (member) => isVoter(member) && !(isDisputed && member.data.value?.hidesUsersOrLeases),
+    },
+  );
 }
+
+/** The voters that have the same data as a majority of all voters. */
+export const mostAgreeing = (state: Roll): readonly MemberState[] => agreementIn(state).majority;
 
 export const differ = ({ data }: MemberState, { id }: MemberState): boolean =>
   data.value?.differsFrom.includes(id) === true;

@@ -5,13 +5,7 @@ import { BrokenCluster } from '../etcd/broken-cluster.ts';
 import { type EtcdTarget, openClient } from '../etcd/client.ts';
 import { neverStarted } from '../etcd/find-members.ts';
 import { requireSameMembers } from '../etcd/same-members.ts';
-import {
-  agrees,
-  addHashes,
-  compareRevisions,
-  compareUsersAndLeases,
-  whyNotToHash,
-} from './compare-data.ts';
+import { compareMembers, type Depth } from './compare-members.ts';
 import { findOtherList, findRoster, type Roster, type Seat } from './find-roster.ts';
 import type { FindMachine } from './machine.ts';
 import { answering, hasAlarm, healthy, isVoter, silent } from './members.ts';
@@ -38,6 +32,8 @@ export interface ReadOptions {
   readonly listens?: boolean;
   /** Whether members also hash their data, which delays their writes for a moment. */
   readonly comparesValues?: boolean;
+  /** Whether drill reads the values that members cannot hash. */
+  readonly readsValues?: boolean;
   readonly machineOf?: FindMachine;
 }
 
@@ -55,7 +51,7 @@ export async function readCluster(
   whyUnwatched = because.noWatch,
 ): Promise<ReadCluster> {
   const roster = await findRoster(named);
-  const { watchMs = 0, comparesValues = false } = options;
+  const { watchMs = 0, comparesValues, readsValues } = options;
   const [access, certificates, observed] = await Promise.all([
     readAccess(roster),
     readCertificates(
@@ -75,7 +71,8 @@ export async function readCluster(
   }
   const steady = healthy(observed).map(({ id }) => id);
   await requireSameMembers(roster.found.filter(({ info }) => steady.includes(info.id)));
-  const members = await withData(observed, roster, comparesValues);
+  const values = readsValues ? 'read' : 'hash';
+  const members = await withData(observed, roster, comparesValues ? values : 'none');
   const voter = roster.found.find(({ info }) => !info.isLearner)?.target;
   const revisions = { newest: observed.revision, compacted: compactedTo(observed) };
   const newestWrites = seenOr(
@@ -228,28 +225,20 @@ async function look({ seats, clusterId }: Roster): Promise<Look> {
   return found;
 }
 
-/** Compares more and more of the data, until members differ. */
 async function withData(
   state: ClusterState,
   { seats }: Roster,
-  comparesValues: boolean,
+  values: Depth['values'],
 ): Promise<MemberState[]> {
-  await using clients = new AsyncDisposableStack();
+  const steady = healthy(state)
+    .filter(isVoter)
+    .map(({ id }) => id);
   const asked = answering(state).flatMap((member) => {
     const target = seats.find(({ info }) => info.id === member.id)?.target;
-    return target ? { ...member, admin: openAdmin(clients.use(openClient(target))) } : [];
+    return target ? { ...member, target, isSteady: steady.includes(member.id) } : [];
   });
-  let comparison = await compareRevisions(asked);
-  const steady = healthy(state).map(({ id }) => id);
-  const voters = asked
-    .filter(isVoter)
-    .filter(({ id }) => steady.includes(id) && comparison.has(id));
   const isCorrupt = hasAlarm(state, 'CORRUPT');
-  const goesOn = (): boolean => voters.length > 1 && agrees(comparison);
-  if ((comparesValues || isCorrupt) && goesOn() && !whyNotToHash(voters, isCorrupt))
-    comparison = await addHashes(comparison, voters);
-  if (comparesValues && !isCorrupt && goesOn())
-    comparison = await compareUsersAndLeases(comparison, voters);
+  const comparison = await compareMembers(asked, { values, isCorrupt });
   return state.members.map((member) => ({
     ...member,
     data: seenOr(

@@ -168,9 +168,7 @@ function statusOf(told: MemberStatus): Status {
 async function acceptsConnections(error: unknown, address: string): Promise<boolean> {
   if (!(error instanceof EtcdError)) return false;
   if (error.kind !== 'never-sent' || error.unsent === 'login-waits') return true;
-  return (
-    error.unsent === 'silent' && (await ownAddress(address)) !== undefined
-  );
+  return error.unsent === 'silent' && (await ownAddress(address)) !== undefined;
 }
 
 /** The request goes through the log, so it is lost if the leader changes meanwhile. */

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { seen } from './seen.ts';
 import { certificate } from './state/certificate.ts';
+import { disk } from './state/disk.ts';
 import {
   type data,
   type gauges,
@@ -139,6 +140,8 @@ export const clusterState = z.object({
   namesMachines: z.boolean(),
   /** Those of its hosts and containers that do not answer. */
   silentMembers: z.array(silentMember).readonly().optional(),
+  /** Only with hosts or containers, and if the cluster may have begun without its data. */
+  disks: z.array(disk).readonly().optional(),
   watch: seen(watch),
   /** None without TLS. */
   certificates: seen(z.array(certificate).readonly()),

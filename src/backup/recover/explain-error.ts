@@ -98,9 +98,9 @@ export async function requireSpace(
   const compactTo = typeof safe === 'number' ? safe : revision;
   const value = compactTo && { ...state.newestWrites.value, compactTo };
   const limit = revision && value && { revision, newestWrites: { value } };
-  const { how, commands } = freeSpace({ ...state, ...login, ...limit }, 'NOSPACE');
+  const { room, how, commands } = freeSpace({ ...state, ...login, ...limit }, 'NOSPACE');
   const isUnsure = revision && typeof safe !== 'number' && losesRewrittenKeys(state);
-  const steps = `${isUnsure ? mayLoseKeys : ''}${sentenceCase(how)}: ${inCode(commands)}.`;
+  const steps = `${isUnsure ? mayLoseKeys : ''}${room}. ${sentenceCase(how)}: ${inCode(commands)}.`;
   throw new DrillError(
     `${error.message}. The database is full. ${steps} ${revision === undefined ? again : noLater}`,
     undefined,

@@ -1,6 +1,14 @@
 /** What drill reads from a JSON line. etcd puts requests and keys into other fields, such as `request`, `detail` and `key`. */
 const texts = ['msg', 'error', 'panic'];
-const facts = ['level', 'ts', 'caller', 'stacktrace', 'data-dir', 'force-new-cluster', 'determined-cluster-version'];
+const facts = [
+  'level',
+  'ts',
+  'caller',
+  'stacktrace',
+  'data-dir',
+  'force-new-cluster',
+  'determined-cluster-version',
+];
 
 /** A line of etcd's log without the requests of clients, whose keys may be secret. */
 export function withoutRequests(line: string): string {
@@ -27,4 +35,6 @@ const version = /^"3\.\d+\.0"$/;
 
 /** In running text, etcd prints requests in quotes, and traces in braces. */
 const withoutQuoted = (text: string): string =>
-  text.replaceAll(/"(?:[^"\\]|\\.)*"?/g, (part) => (version.test(part) ? part : '"…"')).replace(/\{.*/s, '{…}');
+  text
+    .replaceAll(/"(?:[^"\\]|\\.)*"?/g, (part) => (version.test(part) ? part : '"…"'))
+    .replace(/\{.*/s, '{…}');

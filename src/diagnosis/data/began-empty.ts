@@ -29,3 +29,9 @@ export const isOverlooked = (
   folder: OtherCopy,
   live: LiveData & { readonly keys: number },
 ): boolean => folder.keys > live.keys && beganEmptyAfter([live], folder);
+
+/** An entry of the log adds one revision at most, so a member with more revisions than entries began with a restore. */
+export const mayHaveBegunEmpty = (status: {
+  readonly revision: number;
+  readonly raftIndex: number;
+}): boolean => status.revision <= status.raftIndex;

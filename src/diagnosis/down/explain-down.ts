@@ -39,6 +39,12 @@ export function explainOutage(outage: Outage): Problem[] {
 export const replaceCommand = (name: string, clusterFile: string): string =>
   `drill replace ${quoted(name)} --on ${quoted(clusterFile)}`;
 
+/** Saves what the members have, and restores the cluster from that. */
+export const rescueCommands = (clusterFile: string): string[] => [
+  `drill rescue --on ${quoted(clusterFile)} --to backups`,
+  `drill restore backups --on ${quoted(clusterFile)}`,
+];
+
 type Advice = Pick<Problem, 'remedy' | 'commands'>;
 
 /** Why a member does not answer. `replace` is the advice for one whose data is of no use. */
@@ -96,9 +102,7 @@ function lostQuorum({ clusterFile, size, silent, alone }: Outage): Problem {
   const needed = quorum(size);
   const lost = [...alone, ...silent.filter(hasLostData)];
   const down = silent.filter((member) => isDown(member) && !hasLostData(member));
-  const on = `--on ${quoted(clusterFile)}`;
-  const restore = `drill restore backups ${on}`;
-  const rescue = [`drill rescue ${on} --to backups`, restore];
+  const rescue = rescueCommands(clusterFile);
   const failure = { severity: 'failure' } as const;
   const why = `the cluster has no quorum, which needs ${needed} of its ${size} members`;
   if (size - lost.length - down.length >= needed)
@@ -125,7 +129,7 @@ function lostQuorum({ clusterFile, size, silent, alone }: Outage): Problem {
     remedy: hasAnyData
       ? 'Restart no member. Save the data that is left, and restore the cluster from that'
       : 'Restore the cluster from the newest backup in your folder of backups',
-    commands: hasAnyData ? rescue : [restore],
+    commands: hasAnyData ? rescue : rescue.slice(1),
   };
 }
 

@@ -7,7 +7,7 @@ import { freeSpace } from '../free-space.ts';
 import { howToCompact, startCompacting } from '../how-to-compact.ts';
 import { quotaOf } from '../member-quota.ts';
 import { answering, healthy, isVoter, silent } from '../members.ts';
-import { differs, mostAgreeing } from '../most-agreeing.ts';
+import { agreementIn, differs } from '../most-agreeing.ts';
 import { replacements } from '../replacement.ts';
 import { compactedTo, compactorOf, isScheduled, lastCompaction, scheduleOf } from '../retention.ts';
 import { cannotTell, defineRule, type Problem } from '../rule.ts';
@@ -108,13 +108,12 @@ const tooLong =
 /** The alarm itself names no member, or a follower, even if the leader has the wrong data. */
 function corrupt(state: ClusterState): Problem {
   const { members } = state;
-  const most = mostAgreeing(state);
+  const { majority: most, odd: wrong } = agreementIn(state);
   const differing = members.filter(differs);
-  const wrong = differing.filter((member) => !most.includes(member));
   const [at] = takingCommands({ members: most });
   const disarm = etcdctl(state, ['alarm', 'disarm'], at ? [at] : []);
   const active = 'the alarm CORRUPT is active, and etcd refuses writes';
-  if (most.length > 0 && wrong.length > 0) {
+  if (wrong.length > 0) {
     const { how, commands } = replacements(state, wrong, most);
     return {
       code: 'corrupt-member',

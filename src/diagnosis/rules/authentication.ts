@@ -30,7 +30,11 @@ export const authentication = defineRule({
         (names) => `whether the v2 API of ${names} answers on another port without a login`,
       );
       const gaps = [...hidden, ...editedFiles(state)];
-      return { problems: [...bypasses, ...openGateways(state)], gaps, passed: 'clients of the v3 API have to log in' };
+      return {
+        problems: [...bypasses, ...openGateways(state)],
+        gaps,
+        passed: 'clients of the v3 API have to log in',
+      };
     }
     if (hasAuth === 'unknown' || needsCertificate === undefined)
       return cannotTell('access', 'whether clients have to log in');

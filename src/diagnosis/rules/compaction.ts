@@ -57,7 +57,7 @@ function overdue(state: ClusterState, quietSeconds: number): Problem {
     code: 'not-compacted',
     severity: 'warning',
     why: `nothing was compacted for ${amount(Math.floor(quietSeconds / hourSeconds), 'hour')}: unless ${who} compacts it later, etcd keeps every old revision of every key, and its database only grows`,
-    remedy: `${room}. ${howToCompact(state)}, and ${how}`,
+    remedy: `${howToCompact(state)}. ${room}. Then ${how}`,
     commands,
   };
 }

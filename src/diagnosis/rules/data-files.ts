@@ -1,6 +1,7 @@
 import { doubtfulStarts, editedUnits } from '../edited.ts';
-import { defineRule, gapFor, type Problem } from '../rule.ts';
-import type { MachineFacts } from '../state.ts';
+import { explainOverlooked } from '../explain-unserved.ts';
+import { defineRule, gapFor, type Gap, type Problem } from '../rule.ts';
+import type { ClusterState, MachineFacts } from '../state.ts';
 
 /** A member keeps working with the files that it has open, so only its machine shows that they are lost. */
 export const dataFiles = defineRule({
@@ -8,7 +9,10 @@ export const dataFiles = defineRule({
   summary: 'No member has lost files, or would lose them in a restart',
   needs: ['machine'],
   judge: (state, members) => ({
-    problems: members.flatMap(({ name, machine }) => problemOf(name, machine.value) ?? []),
+    problems: [
+      ...explainOverlooked(state.disks ?? []),
+      ...members.flatMap(({ name, machine }) => problemOf(name, machine.value) ?? []),
+    ],
     gaps: [
       ...doubtfulStarts(state),
       ...gapFor(
@@ -18,10 +22,17 @@ export const dataFiles = defineRule({
           `the files of ${names}, which drill does not see in k3s, in pods, in an image without a shell, or in folders that are closed to it`,
       ),
       ...editedUnits(state),
+      ...unreadDisks(state),
     ],
     passed: 'no sign that a member has lost files, or would lose them in a restart',
   }),
 });
+
+function unreadDisks({ disks = [] }: ClusterState): Gap[] {
+  const unread = disks.filter(({ serves, folders }) => serves && !folders.value);
+  const why = unread[0]?.folders.unseen?.replace(/\.$/, '');
+  return gapFor(unread, 'disks', (names) => `whether ${names} started beside older data (${why})`);
+}
 
 function problemOf(
   name: string,

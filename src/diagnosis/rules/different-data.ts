@@ -1,8 +1,9 @@
 import { listed, nameList } from '../../lib/listed.ts';
 import { authChange } from '../../etcd/compare-unhashed.ts';
 import { whyNotToHash } from '../compare-data.ts';
+import { rescueCommands } from '../down/explain-down.ts';
 import { answering, hasAlarm, healthy, isVoter, silent } from '../members.ts';
-import { differ, differs, mostAgreeing } from '../most-agreeing.ts';
+import { agreementIn, differ, differs } from '../most-agreeing.ts';
 import { replacements, saveEach } from '../replacement.ts';
 import { defineRule, type Gap, gapFor, type Problem, unseenIn } from '../rule.ts';
 import type { ClusterState, MemberState } from '../state.ts';
@@ -60,17 +61,23 @@ const afterAuthChange =
 
 function problemOf(state: ClusterState, differing: readonly MemberState[]): Problem {
   const failure = { severity: 'failure', why: evidenceOf(differing) } as const;
-  const most = mostAgreeing(state);
-  if (most.length === 0)
+  const { kind, majority: most, odd: wrong } = agreementIn(state);
+  if (kind === 'tie' && state.clusterFile !== undefined)
+    return {
+      ...failure,
+      code: 'no-majority',
+      remedy: `No majority tells which is right, so replace no member. ${saveOrWait(state)} the data with \`rescue\`, which checks it against the logs, and restore all members from that`,
+      commands: rescueCommands(state.clusterFile),
+    };
+  if (kind === 'tie')
     return {
       ...failure,
       code: 'no-majority',
       remedy: `Perhaps each was restored from a different backup. ${saveOrWait(state)} the data of each, choose one file, stop all members, and restore all of them from this file with \`drill restore\``,
       commands: saveEach(state, differing),
     };
-  const wrong = differing.filter((member) => !most.includes(member));
   // Under load, small differences show only between some of the members.
-  if (wrong.length === 0)
+  if (kind !== 'odd')
     return {
       ...failure,
       code: 'unclear',
@@ -92,8 +99,12 @@ function evidenceOf(differing: readonly MemberState[]): string {
   const lacking = all.flatMap(({ name, lacks }) => (lacks ? `${name} lacks ${lacks}` : []));
   if (lacking.length > 0)
     return `the members have different data: after the same log, ${listed(lacking)}`;
+  // Members that agree are hashed even if another one has a different revision.
+  const showsHashes = new Set(all.flatMap(({ hash }) => hash ?? [])).size > 1;
   const values = all.map(({ name, revision, hash }) =>
-    hash === undefined ? `${name} is at revision ${revision}` : `${name} has the hash ${hash}`,
+    hash === undefined || !showsHashes
+      ? `${name} is at revision ${revision}`
+      : `${name} has the hash ${hash}`,
   );
   return `the members have different data, so clients read different values: after the same log, ${listed(values)}`;
 }

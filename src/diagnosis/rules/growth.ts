@@ -111,7 +111,7 @@ function judgeForecast(state: ClusterState, forecast: Forecast, rate: string): J
       leftSeconds < daySeconds && isSteady && isRead && compacts === false ? 'failure' : 'warning',
     member: name,
     why: `${mayReach}. This assumes that clients go on like this, and ${assumption}`,
-    remedy: `${lasting ? `${lasting.remedy}. ` : ''}${room}. ${howToCompact(state)}, and ${how}`,
+    remedy: `${lasting ? `${lasting.remedy}. ` : ''}${howToCompact(state)}. ${room}. Then ${how}`,
     commands,
   };
   return { problems: [problem] };

@@ -11,7 +11,8 @@ import type { ClusterState } from '../state.ts';
 /** Flaws of the running releases that another release of the same minor version does not have. */
 export const knownFlaws = defineRule({
   name: 'known-flaws',
-  summary: 'The releases work together, no patch release has fewer known flaws, and no downgrade was left enabled',
+  summary:
+    'The releases work together, no patch release has fewer known flaws, and no downgrade was left enabled',
   needs: ['status'],
   judge(state, members) {
     const versions = [...new Set(members.map(({ status }) => status.value.version))];

@@ -1,3 +1,4 @@
+import { patientMs } from '../../etcd/admin.ts';
 import type { EtcdTarget } from '../../etcd/client.ts';
 import { askStatus, isAnswer } from '../../etcd/locate-member.ts';
 import { quoted } from '../../lib/advice.ts';
@@ -6,6 +7,7 @@ import { amount } from '../../lib/format.ts';
 import { eventually } from '../../lib/wait.ts';
 import type { Verdict } from '../../record/verdict.ts';
 import { type ClientPart, type Command, runCommand } from '../step.ts';
+import { compareVoters } from './compare-voters.ts';
 import { type Change, entryIn, withAdmin } from './change-members.ts';
 
 /** Where a member may answer. A container gets its address only when it starts. */
@@ -72,7 +74,7 @@ export async function whyNotAnswering(
   return leader === undefined ? 'it has no leader' : undefined;
 }
 
-/** Counts the keys of the member and of another voter at one revision. */
+/** Compares the member with another voter: the number of their keys at one revision, and then their content. */
 export async function compareKeys(
   { name, voters: [other] }: Change,
   target: EtcdTarget,
@@ -92,17 +94,20 @@ export async function compareKeys(
   const { revision, keys, expected } = counts;
   const judged = {
     assertion: 'same-keys',
-    title: 'The new member has every key',
+    title: 'The new member has the data of the others',
     counts,
     measurements: [],
   };
-  if (keys === expected)
-    return {
-      ...judged,
-      status: 'held',
-      summary: `${amount(keys, 'key')} at revision ${revision}, as on ${other.name}`,
-    };
-  const summary = `${name} has ${amount(keys, 'key')} at revision ${revision}, but ${other.name} has ${expected}`;
-  const message = `${summary}. Run \`drill diagnose\` to find the member with wrong data`;
-  return { ...judged, status: 'violated', summary, violations: [{ message }] };
+  const failed = (summary: string): Verdict => {
+    const message = `${summary}. Run \`drill diagnose\` to find the member with wrong data`;
+    return { ...judged, status: 'violated', summary, violations: [{ message }] };
+  };
+  const found = `${amount(keys, 'key')} at revision ${revision}`;
+  if (keys !== expected) return failed(`${name} has ${found}, but ${other.name} has ${expected}`);
+  const status = await withAdmin(target, (admin) => admin.status(patientMs));
+  const { result, summary } = await compareVoters([{ name, target, status }, other]);
+  if (result === 'different') return failed(summary);
+  return result === 'same'
+    ? { ...judged, status: 'held', summary: `${found}, with the same values as on ${other.name}` }
+    : { ...judged, status: 'inconclusive', summary: `${found}, but ${summary}` };
 }

@@ -5,6 +5,7 @@ import { targetNow } from '../../cluster/external/target-now.ts';
 import { connectEngine } from '../../docker/connect-engine.ts';
 import { quoted } from '../../lib/advice.ts';
 import { nameList } from '../../lib/listed.ts';
+import type { Verdict } from '../../record/verdict.ts';
 import { createFolders, hasSeparateLog, isMountedIn, ownerOf } from '../data-folder.ts';
 import { spaceCheckOf, startChecksOf } from '../host-checks.ts';
 import type { Host } from '../hosts/host.ts';
@@ -36,6 +37,8 @@ export interface Replacement {
   readonly lock: RepairLock;
   /** For a script: the command, with its certificates and user. */
   readonly etcdctl: string;
+  /** Whether the voters that stay have the right data. Absent if there was nothing to compare. */
+  readonly verdict?: Verdict | undefined;
 }
 
 /** The old data is in `member.replaced-TIME`. */
@@ -103,7 +106,7 @@ export async function replaceSteps(replacement: Replacement): Promise<Step[]> {
       ],
       client: {
         // `readStanding` has just asked them.
-        perform: async () => undefined,
+        perform: async () => replacement.verdict && { verdict: replacement.verdict },
         script: [...scriptFunctions(replacement.etcdctl, change), 'ctl endpoint health'],
       },
     },

@@ -60,7 +60,12 @@ describe.runIf(process.platform === 'linux')('the files of a running etcd', () =
     ['rm d/member/snap/db', { place: 'other', deleted: [expect.stringMatching(/\/db$/)] }],
     ['rm $(wal 2)', { place: 'other', deleted: [expect.stringMatching(/2\.wal$/)] }],
   ])('after `%s`', ([change, found]) => {
-    expect(after(change)).toEqual({ ...healthy, freeBytes: expect.any(Number), freeDataBytes: expect.any(Number), ...found });
+    expect(after(change)).toEqual({
+      ...healthy,
+      freeBytes: expect.any(Number),
+      freeDataBytes: expect.any(Number),
+      ...found,
+    });
   });
 
   /** etcd runs as 998, and these files belong to root. */
@@ -103,7 +108,7 @@ test('files that drill cannot see are not called lost, and not intact', () => {
 });
 
 test('nor is a certificate that drill cannot see', () => {
-  expect(remarksOn({ ...healthy, hidesKeys: true })).toEqual({ hidesFiles: true });
+  expect(remarksOn({ ...healthy, hidesKeys: true })).toEqual({ hidesFiles: true, freeBytes: 1e9 });
 });
 
 test.for([

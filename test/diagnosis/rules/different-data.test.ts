@@ -55,6 +55,14 @@ test('saves the odd member first, and removes it through another one', () => {
   });
 });
 
+test('advises `rescue` and `restore` for a tie, and no replacement', () => {
+  const tie = { m1: from('m2'), m2: from('m1'), m3: down, clusterFile: 'c.yaml' };
+  expect(findingOf('different-data', tie)?.commands).toEqual([
+    'drill rescue --on c.yaml --to backups',
+    'drill restore backups --on c.yaml',
+  ]);
+});
+
 test('waits for a silent voter that may decide', () => {
   expect(findingOf('different-data', { m1: from('m2'), m2: from('m1'), m3: down })).toMatchObject({
     code: 'no-majority',

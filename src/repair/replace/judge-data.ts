@@ -1,0 +1,114 @@
+import { readDisks } from '../../backup/disks/read-disks.ts';
+import type { Place } from '../../cluster/external/identify-members.ts';
+import { mayHaveBegunEmpty } from '../../diagnosis/data/began-empty.ts';
+import { withNewestData } from '../../diagnosis/data/newest.ts';
+import { diagnose } from '../../diagnosis/diagnose.ts';
+import { explainStranded } from '../../diagnosis/explain-unserved.ts';
+import { agreementIn } from '../../diagnosis/most-agreeing.ts';
+import type { Problem } from '../../diagnosis/rule.ts';
+import type { ClusterState } from '../../diagnosis/state.ts';
+import type { Disk } from '../../diagnosis/state/disk.ts';
+import type { MemberStatus } from '../../etcd/admin-answers.ts';
+import { askStatus, isAnswer } from '../../etcd/locate-member.ts';
+import { DrillError, ifForUser } from '../../lib/errors.ts';
+import { compareVoters, type Sameness } from './compare-voters.ts';
+import type { Standing } from './read-standing.ts';
+
+export interface Question {
+  readonly name: string;
+  readonly place: Place;
+  /** The other members of the cluster file. */
+  readonly others: readonly Place[];
+  readonly standing: Standing;
+  readonly clusterFile: string;
+  /** Reads the whole cluster as `diagnose` does. */
+  readonly readState: () => Promise<ClusterState>;
+}
+
+/** Whether the voters that stay have the data that the member should get. */
+export interface DataJudgement {
+  /** Absent if only one voter stays. */
+  readonly sameness: Sameness | undefined;
+  /** What `diagnose` would report. Empty if nothing forbids the replacement. */
+  readonly objections: readonly Problem[];
+  /** Sentences for the plan. */
+  readonly remarks: readonly string[];
+  /** The ids of voters that stay although their data is wrong. The member must not copy them. */
+  readonly odd: readonly string[];
+}
+
+/** Compares the voters that stay with each other, and with the data that the member will lose. Changes nothing. */
+export async function judgeData(question: Question): Promise<DataJudgement> {
+  const { place, standing, clusterFile } = question;
+  const asked = await askStatus(place.target);
+  const status = isAnswer(asked) ? asked.status : undefined;
+  const disks = await readDisksFor(question, status);
+  const stranded = explainStranded(disks, clusterFile);
+  const remarks = remarksOn(question, status, disks[0]);
+  const sameness = standing.voters.length > 1 ? await compareVoters(standing.voters) : undefined;
+  const found = { sameness, objections: stranded, remarks, odd: [] };
+  if (sameness?.result !== 'different' || stranded.length > 0) return found;
+  const state = await question.readState().catch(ifForUser);
+  if (state instanceof DrillError)
+    return { ...found, objections: [unexplained(sameness, state.message.replace(/\.$/, ''))] };
+  return { ...found, ...judgeDifference(state, standing, sameness) };
+}
+
+/** That of the member first. Those of the others are read only if it has data, and they may have begun empty. */
+async function readDisksFor(
+  { place, others, standing: { voters } }: Question,
+  status: MemberStatus | undefined,
+): Promise<Disk[]> {
+  const { clusterId, leader } = voters[0].status;
+  if (status?.clusterId === clusterId && status.leader === leader) return [];
+  const own = { place, serves: false };
+  const alone = await readDisks([own]);
+  const hasData = alone[0]?.folders.value?.own !== undefined;
+  if (!hasData || !voters.every((voter) => mayHaveBegunEmpty(voter.status))) return alone;
+  const staying = others.filter(({ target }) =>
+    voters.some((voter) => voter.target.address === target.address),
+  );
+  return await readDisks([own, ...staying.map((each) => ({ place: each, serves: true }))]);
+}
+
+/** Neither forbids a replacement: a host that a restore left out has another id, and may have a higher revision. */
+function remarksOn(
+  { name, standing: { voters } }: Question,
+  status: MemberStatus | undefined,
+  disk: Disk | undefined,
+): string[] {
+  const [{ status: live }] = voters;
+  const clusterId = status?.clusterId ?? disk?.folders.value?.own?.clusterId;
+  const newest = withNewestData([...voters, { status }]);
+  const isAhead = status !== undefined && !voters.some((voter) => newest.includes(voter));
+  return [
+    ...(clusterId && clusterId !== live.clusterId
+      ? [`The data of ${name} is that of another cluster, ${clusterId}.`]
+      : []),
+    ...(isAhead
+      ? [`${name} is at revision ${status.revision}, and the others only at ${live.revision}.`]
+      : []),
+  ];
+}
+
+/** If several members are wrong, one of them must be replaced first. That is safe while a right one leads. */
+export function judgeDifference(
+  state: ClusterState,
+  { entry }: Pick<Standing, 'entry'>,
+  sameness: Pick<Sameness, 'summary'>,
+): Pick<DataJudgement, 'objections' | 'odd'> {
+  const { odd } = agreementIn(state);
+  const staying = odd.filter(({ id }) => id !== entry?.id);
+  if (staying.length < odd.length && !staying.some(({ status }) => status.value?.isLeader))
+    return { objections: [], odd: staying.map(({ id }) => id) };
+  const { findings } = diagnose(state, ['active-alarm', 'different-data']);
+  const again = 'A second look did not show that, so run this again when clients write less';
+  return { objections: findings.length > 0 ? findings : [unexplained(sameness, again)], odd: [] };
+}
+
+const unexplained = ({ summary }: Pick<Sameness, 'summary'>, remedy: string): Problem => ({
+  code: 'unclear',
+  severity: 'failure',
+  why: summary,
+  remedy,
+});
