@@ -1,7 +1,5 @@
 import { join, resolve } from 'node:path';
-import { formatDuration } from '../lib/duration.ts';
 import { messageOf } from '../lib/errors.ts';
-import { visible } from '../lib/format.ts';
 import { fromHere } from '../lib/from-here.ts';
 import { privateFolder } from '../lib/private-folder.ts';
 import { drillVersion } from '../lib/version.ts';
@@ -9,7 +7,7 @@ import { asJson, journalSchema } from '../record/journal/events.ts';
 import { emptyHistory } from '../record/journal/read.ts';
 import { eventsOf, recordedRun } from '../record/journal/recorded-run.ts';
 import { performSteps } from '../repair/perform.ts';
-import type { Step, StepResult } from '../repair/step.ts';
+import { NothingChanged, type Step, type StepResult } from '../repair/step.ts';
 import { createReporters, defaultReporters, reportFiles } from '../report/formats/create.ts';
 import type { Screen } from '../report/formats/reporter.ts';
 import { outcomeOf, type TimelineEnd } from '../run/outcome.ts';
@@ -17,6 +15,7 @@ import { openRecorder } from '../run/recorder.ts';
 import { interruptSignal } from './interrupt.ts';
 import { runName } from '../run/run-name.ts';
 import { say, screen, warnings } from './screen.ts';
+import { startLine, type StepLine } from './step-lines.ts';
 import { writableFolder } from './writable-folder.ts';
 
 /** A list of steps, and what its report says about it. */
@@ -51,13 +50,13 @@ export function preparing(lines: Screen) {
     detailOf: (found: T) => string,
   ): Promise<T> {
     const startMs = performance.now();
-    printStart(lines, step);
+    const line = startLine(lines, step.title);
     const found = await work().catch((error: unknown) => {
-      printLine(lines, `✗ ${step.title}`);
+      line.fail();
       throw error;
     });
     const tookMs = performance.now() - startMs;
-    printEnd(lines, step, { detail: detailOf(found) }, tookMs);
+    line.end({ detail: detailOf(found) }, tookMs);
     done.push({ ...step, tookMs });
     return found;
   }
@@ -94,17 +93,27 @@ export async function performRepair(repair: Repair, output: string): Promise<Per
   const recorder = { ...opened, nowMs };
   const signal = interruptSignal({ doing: 'stopping', left: repair.ifUnfinished });
   let [left, outageMs] = [repair.steps.length, 0];
-  const onStart = (step: Step): void => printStart(screen, step);
+  let line: StepLine | undefined;
+  const onStart = ({ title }: Step): void => void (line = startLine(screen, title));
+  const onProgress = (progress: string): void => line?.show(progress);
   const onEnd = (step: Step, result: StepResult, tookMs: number): void => {
     if (result.verdict?.status !== 'violated') left -= 1;
     if (step.isOutage) outageMs += tookMs;
-    printEnd(screen, step, result, tookMs);
+    line?.end(result, tookMs);
+    line = undefined;
   };
-  const end = await performSteps(repair.steps, { recorder, signal, onStart, onEnd }).then(
+  const end = await performSteps(repair.steps, {
+    recorder,
+    signal,
+    onStart,
+    onProgress,
+    onEnd,
+  }).then(
     (): TimelineEnd => ({ kind: 'done' }),
     (error: unknown): TimelineEnd =>
       signal.aborted ? { kind: 'interrupted' } : { kind: 'failed', error },
   );
+  line?.fail();
   const verdicts = eventsOf(recorder, 'verdict').map(({ verdict }) => verdict);
   const outcome = outcomeOf(end, verdicts, []);
   const tookMs = nowMs();
@@ -112,10 +121,10 @@ export async function performRepair(repair: Repair, output: string): Promise<Per
   await recorder.history.close().catch(onFailure);
   await recorder.close();
   await reporter.onEnd?.(recordedRun(events, emptyHistory), folder);
-  if (end.kind !== 'done') printLine(screen, `✗ ${repair.steps.at(-left)?.title}`);
   for (const reason of outcome.reasons) warnings.write(`drill: ${reason}\n`);
   const hasBegun = repair.steps.slice(0, -left).some(({ id }) => id === 'lock');
-  if (hasBegun) warnings.write(`${repair.ifUnfinished}\n`);
+  const isWithdrawn = end.kind === 'failed' && end.error instanceof NothingChanged;
+  if (hasBegun && !isWithdrawn) warnings.write(`${repair.ifUnfinished}\n`);
   say(`Report: ${fromHere(join(folder, reportFiles.html))}`);
   return { exitCode: outcome.exitCode, isComplete: left === 0, tookMs, outageMs };
 }
@@ -144,26 +153,3 @@ const startEvent = (repair: Repair, run: string) => ({
   assertions: [],
   notices: [...repair.notices],
 });
-
-/** On a terminal, the line of its end replaces this one. */
-function printStart(lines: Screen, { title }: Pick<Step, 'title'>): void {
-  if (lines.isTTY) lines.write(`  … ${visible(title)}`.slice(0, lines.columns));
-}
-
-const marks = { held: '✓', violated: '✗', inconclusive: '?', 'not-exercised': '-' } as const;
-
-function printEnd(
-  lines: Screen,
-  { title }: Pick<Step, 'title'>,
-  result: StepResult,
-  tookMs: number,
-): void {
-  const { verdict, detail = verdict?.summary } = result;
-  const mark = marks[verdict?.status ?? 'held'];
-  printLine(lines, `${mark} ${title}${detail ? `: ${detail}` : ''} (${formatDuration(tookMs)})`);
-  for (const line of result.warnings?.flatMap((each) => `WARNING: ${each}`.split('\n')) ?? [])
-    printLine(lines, `  ${line}`);
-}
-
-const printLine = (lines: Screen, line: string): void =>
-  void lines.write(`${lines.isTTY ? '\r\u001B[K' : ''}  ${visible(line)}\n`);

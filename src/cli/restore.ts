@@ -3,6 +3,7 @@ import { command } from './command.ts';
 import { restoreOnCluster } from './restore/on-cluster.ts';
 import { restoreOnThisHost } from './restore/on-this-host.ts';
 import { type GivenFlags, restoreFlags } from './restore/restore-flags.ts';
+import { onlyForScripts } from './restore/scripts.ts';
 import { undoRestore } from './restore/undo.ts';
 
 export default command({
@@ -53,6 +54,7 @@ function refuseConflicts(flags: GivenFlags): void {
     );
   if (flags.script && flags.yes)
     throw new DrillError('`--script` prints the steps, and `--yes` performs them. Remove one.');
+  if (flags.yes && given('data-dir', 'unit')) throw onlyForScripts();
   if (flags.id !== undefined && !flags.undo)
     throw new DrillError('`--id` names the restore to undo. Add `--undo`, or remove it.');
   if (flags.abandon && flags.undo)

@@ -2,12 +2,14 @@ import { allSettled } from '../lib/all-settled.ts';
 import { unlessAborted } from '../lib/wait.ts';
 import type { Recorder } from '../run/recorder.ts';
 import { performStep, type StepRole } from '../run/step.ts';
-import { runCommand, type Step, type StepResult } from './step.ts';
+import { type Command, runCommand, type Step, type StepResult } from './step.ts';
 
 export interface Performance {
   readonly recorder: Pick<Recorder, 'nowMs' | 'write'>;
   readonly signal: AbortSignal;
   readonly onStart: (step: Step) => void;
+  /** Empty if the step has nothing to say about it. */
+  readonly onProgress: (progress: string) => void;
   readonly onEnd: (step: Step, result: StepResult, tookMs: number) => void;
 }
 
@@ -28,7 +30,7 @@ export async function performSteps(steps: readonly Step[], context: Performance)
 /** False after a violated verdict. */
 async function inTurn(
   steps: readonly Step[],
-  { recorder, signal, onStart, onEnd }: Performance,
+  { recorder, signal, onStart, onProgress, onEnd }: Performance,
   role?: StepRole,
 ): Promise<boolean> {
   const { nowMs, write } = recorder;
@@ -43,7 +45,7 @@ async function inTurn(
       ...(step.effect && { effect: step.effect }),
     };
     const result = await performStep(label, recorder, () =>
-      unlessAborted(perform(step, signal), signal),
+      unlessAborted(perform(step, signal, onProgress), signal),
     );
     const { warnings = [], verdict } = result;
     for (const message of warnings) write({ type: 'warning', t: nowMs(), message });
@@ -54,14 +56,37 @@ async function inTurn(
   return true;
 }
 
-async function perform({ commands = [], client }: Step, signal: AbortSignal): Promise<StepResult> {
-  await allSettled(
-    commands.map(async (ofHost) => {
-      for (const each of ofHost) {
-        signal.throwIfAborted();
-        await runCommand(each);
-      }
-    }),
-  );
-  return (await client?.perform(signal)) ?? {};
+async function perform(
+  step: Step,
+  signal: AbortSignal,
+  show: (progress: string) => void,
+): Promise<StepResult> {
+  try {
+    await runOnHosts(step.commands ?? [], signal, show);
+    return (await step.client?.perform(signal, show)) ?? {};
+  } catch (error) {
+    if (!signal.aborted) await step.ifFailed?.();
+    throw error;
+  }
+}
+
+async function runOnHosts(
+  hosts: readonly (readonly Command[])[],
+  signal: AbortSignal,
+  show: (progress: string) => void,
+): Promise<void> {
+  const doing = hosts.map(() => '');
+  const run = async (commands: readonly Command[], host: number): Promise<void> => {
+    const showHost = (progress = ''): void => {
+      doing[host] = progress;
+      show([...new Set(doing)].filter(Boolean).join(', '));
+    };
+    for (const each of commands) {
+      signal.throwIfAborted();
+      showHost(each.doing);
+      await runCommand(each, (share) => showHost(`${each.doing} ${Math.floor(100 * share)}%`));
+    }
+    showHost();
+  };
+  await allSettled(hosts.map(run));
 }

@@ -1,22 +1,15 @@
-import { type ChildProcess, spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { createReadStream } from 'node:fs';
+import { spawn } from 'node:child_process';
 import { Readable } from 'node:stream';
-import { text } from 'node:stream/consumers';
-import { pipeline } from 'node:stream/promises';
-import pTimeout from 'p-timeout';
-import { contentPath, type SnapshotSource } from '../backup/packed/snapshot-source.ts';
 import { runOnHost } from '../cluster/external/ssh.ts';
 import type { CommandResult, Session } from '../cluster/session.ts';
 import { quoted } from '../lib/advice.ts';
-import { formatDuration } from '../lib/duration.ts';
-import { DrillError, explained, messageOf } from '../lib/errors.ts';
-import { patientTimers } from '../lib/wait.ts';
+import { DrillError } from '../lib/errors.ts';
+import { type Input, type Limits, runChild } from './run-child.ts';
 
 /** A way to run scripts somewhere: by SSH, in a container, or on this machine. */
 export interface Shell {
   /** Returns the output. Throws a `DrillError` with what the script said. */
-  run(request: Request & { readonly withinMs: number }): Promise<string>;
+  run(request: Request & Limits): Promise<string>;
   /** The same as a command of this machine. */
   print(request: Request): string;
 }
@@ -26,21 +19,15 @@ interface Request {
   readonly input?: Input;
 }
 
-/** The standard input of a script: a backup on this machine, or a stream, which cannot be printed. */
-export type Input = SnapshotSource | Readable;
-
-const streamOf = (input: Input): Readable =>
-  input instanceof Readable ? input : createReadStream(contentPath(input));
-
 /** Root on a host. Without a session, its scripts can only be printed. */
 export function sshShell(host: string, session?: Session): Shell {
   return {
-    async run({ script, input, withinMs }) {
+    async run({ script, input, ...limits }) {
       if (session === undefined) throw new Error(`There is no connection to ${host}`);
       if (input === undefined)
-        return outputOf(host, await session.run(`set -e; ${script}`, withinMs));
-      const child = runOnHost(host, `sh -ec ${quoted(script)}`);
-      return outputOf(host, await endOf(child, streamOf(input), host, withinMs));
+        return outputOf(host, await session.run(`set -e; ${script}`, limits.withinMs));
+      const start = (stdin: number | 'pipe') => runOnHost(host, `sh -ec ${quoted(script)}`, stdin);
+      return outputOf(host, await runChild(host, start, input, limits));
     },
     print: ({ script, input }) =>
       input === undefined
@@ -55,15 +42,16 @@ export function programShell(name: string, words: readonly [string, ...string[]]
   const [program, ...rest] = words;
   const start = words.map(quoted).join(' ');
   return {
-    async run({ script, input, withinMs }) {
+    async run({ script, input, ...limits }) {
       // A script may contain secrets, which must not reach the list of processes.
       const [flags, source] =
         input === undefined
           ? [['-e'], Readable.from([`{\n${script}\n} </dev/null\n`])]
-          : [['-ec', script], streamOf(input)];
+          : [['-ec', script], input];
       // In a session of its own, so that Ctrl-C does not end it between two renames.
-      const child = spawn(program, [...rest, ...flags], { detached: true });
-      return outputOf(name, await endOf(child, source, name, withinMs));
+      const startChild = (stdin: number | 'pipe') =>
+        spawn(program, [...rest, ...flags], { detached: true, stdio: [stdin, 'pipe', 'pipe'] });
+      return outputOf(name, await runChild(name, startChild, source, limits));
     },
     print({ script, input }) {
       if (input !== undefined) return withInput(`${start} -ec ${quoted(script)}`, input);
@@ -85,35 +73,6 @@ function withHereDocument(start: string, script: string): string {
   let end = 'END';
   while (script.split('\n').includes(end)) end += '_';
   return `${start} <<'${end}'\n${script}\n${end}`;
-}
-
-async function endOf(
-  child: ChildProcess,
-  source: Readable,
-  name: string,
-  withinMs: number,
-): Promise<CommandResult> {
-  const { stdin, stdout, stderr } = child;
-  if (!stdin || !stdout || !stderr) throw new Error('The child has no pipes');
-  // If the script ends early, its own message says more than the broken pipe.
-  const sent = pipeline(source, stdin).then(() => undefined, messageOf);
-  const ended = explained(
-    () => Promise.all([text(stdout), text(stderr), once(child, 'close')]),
-    (reason) => `Cannot start \`${child.spawnfile}\`: ${reason}. Install it, or add it to PATH.`,
-  );
-  try {
-    const [output, errors] = await pTimeout(ended, {
-      milliseconds: withinMs,
-      message: new DrillError(`${name}: a command took more than ${formatDuration(withinMs)}.`),
-      customTimers: patientTimers,
-    });
-    const unsent = await sent;
-    const code = child.exitCode ?? 1;
-    if (code === 0 && unsent !== undefined) throw new DrillError(`${name}: ${unsent}.`);
-    return { code, stdout: output, stderr: errors };
-  } finally {
-    child.kill();
-  }
 }
 
 /** Throws a `DrillError` with what a command said, if it failed. */

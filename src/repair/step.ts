@@ -1,5 +1,7 @@
+import { DrillError } from '../lib/errors.ts';
 import type { Verdict } from '../record/verdict.ts';
-import type { Input, Shell } from './shell.ts';
+import type { Input, Limits } from './run-child.ts';
+import type { Shell } from './shell.ts';
 
 /**
  * One step of a repair. drill performs a list of them, or prints it as a script. A step may be repeated at any time: that
@@ -18,6 +20,8 @@ export interface Step {
   readonly client?: ClientPart;
   /** The cluster is down during this step. */
   readonly isOutage?: boolean;
+  /** Cleans up after an error in this step, and may throw one that says more. */
+  ifFailed?(): Promise<void>;
   /** For the readers of a script. */
   readonly notes?: readonly string[];
 }
@@ -27,12 +31,15 @@ export interface Command {
   readonly shell: Shell;
   readonly script: string;
   readonly input?: Input;
+  /** Shows progress while it runs: `copying`. */
+  readonly doing?: string;
   /** Default: a minute. */
   readonly withinMs?: number;
 }
 
 export interface ClientPart {
-  perform(signal: AbortSignal): Promise<StepResult | undefined>;
+  /** `show` takes its progress: `40% of the keys`. */
+  perform(signal: AbortSignal, show: (progress: string) => void): Promise<StepResult | undefined>;
   /** The same for a script, as commands of this machine. */
   readonly script: readonly string[];
 }
@@ -45,12 +52,17 @@ export interface StepResult {
   readonly verdict?: Verdict;
 }
 
+/** A repair has failed, and has left nothing to go on with or to undo. */
+export class NothingChanged extends DrillError {}
+
 export const command = (
   shell: Shell,
   lines: readonly string[],
-  options: Pick<Command, 'input' | 'withinMs'> = {},
+  options: Pick<Command, 'input' | 'withinMs' | 'doing'> = {},
 ): Command => ({ shell, script: lines.join('\n'), ...options });
 
 /** Returns the output. Throws a `DrillError` with what the command said. */
-export const runCommand = ({ shell, ...rest }: Command): Promise<string> =>
-  shell.run({ withinMs: 60_000, ...rest });
+export const runCommand = (
+  { shell, ...rest }: Command,
+  onRead?: Limits['onRead'],
+): Promise<string> => shell.run({ withinMs: 60_000, ...rest, ...(onRead && { onRead }) });

@@ -10,6 +10,7 @@ import { type StagingHosts, startStagingHosts } from '../fixtures/docker/staging
 import { drill, startDrill } from '../fixtures/drill.ts';
 import { keysIn } from '../fixtures/keys-in.ts';
 import { temporaryFolder } from '../fixtures/snapshots.ts';
+import { undoWords } from '../fixtures/undo-words.ts';
 
 const folder = temporaryFolder();
 const layouts = [
@@ -101,11 +102,11 @@ test('the plan changes nothing; the restore keeps the old data, and an undo brin
   expect(report('report.html')).toContain('Move the old data aside');
 
   await put('since');
-  expect(await succeed(...restore, '--undo')).toContain(
+  expect(await succeed(...restore, ...undoWords(output))).toContain(
     'It drops 1 write since the restore, to "since".',
   );
   await expectKeys(['saved', 'since']);
-  await succeed(...restore, '--undo', '--yes');
+  await succeed(...restore, ...undoWords(output), '--yes');
   await expectKeys(['later', 'saved']);
   expect(await statusNow()).toMatchObject({
     clusterId: before.clusterId,
@@ -131,11 +132,11 @@ test('the script does the same: it goes on if it ended early, and runs only once
   // The fixture shortens the path of drill in what it prints.
   const env = { PATH: `${process.cwd()}:${hosts.env['PATH']}` };
   const runScript = (text: string) => execa('sh', ['-c', text], { cwd: folder.path, env });
-  await runScript(script.slice(0, script.indexOf("echo '6. Start")));
+  await runScript(script.slice(0, script.search(/echo '\d+\. Start/)));
   await runScript(script);
   await expectKeys(['saved']);
   await expect(runScript(script)).rejects.toThrow('This restore has ended');
-  await succeed(...restore, '--undo', '--yes');
+  await succeed(...restore, ...undoWords(await succeed(...restore, '--undo')), '--yes');
   await expectKeys(['later', 'saved']);
 });
 
@@ -162,9 +163,9 @@ test('a missing tool or a full disk is found before anything stops', async () =>
 
 /**
  * Runs a command, and kills it in a step. The third host gets nothing from the line with `text` on, so the step is done
- * only on the others. Without a text, the step is one of a client.
+ * only on the others.
  */
-async function killIn(step: string, text: string | undefined, words: readonly string[]) {
+async function killIn(step: string, text: string, words: readonly string[]) {
   const bin = join(folder.path, 'bin');
   const held = join(bin, 'held');
   rmSync(bin, { recursive: true, force: true });
@@ -179,34 +180,24 @@ PATH='${hosts.env['PATH']}'
 case $* in *${hosts.names[2]}*"exec sh'") exec ssh "$@" < <(${filter}) ;; esac
 exec ssh "$@"`;
   writeFileSync(join(bin, 'ssh'), ssh, { mode: 0o755 });
-  const env = { ...options().env, ...(text && { PATH: `${bin}:${hosts.env['PATH']}` }) };
+  const env = { ...options().env, PATH: `${bin}:${hosts.env['PATH']}` };
   await using started = startDrill(words, { ...options(), env });
   const lastEvent = (): unknown => {
     const [journal = ''] = globSync(join(folder.path, 'reports/*/journal.jsonl'));
     const lines = journal ? readFileSync(journal, 'utf8').split('\n').slice(0, -1) : [];
     return JSON.parse(lines.at(-1) ?? '{}');
   };
-  const expected = { type: 'step.started', id: step };
-  await vi.waitFor(
-    () => (text ? readFileSync(held) : expect(lastEvent()).toMatchObject(expected)),
-    {
-      timeout: 60_000,
-      interval: 5,
-    },
-  );
+  await vi.waitFor(() => readFileSync(held), { timeout: 60_000, interval: 5 });
   started.signal('SIGKILL');
   await started.ended;
-  expect(lastEvent()).toMatchObject(expected);
+  expect(lastEvent()).toMatchObject({ type: 'step.started', id: step });
 }
 
+/** The test on folders has every other moment. */
 const kills = [
   ['stage', 'etcdutl snapshot restore'],
-  ['save', undefined],
-  ['stop', 'systemctl stop'],
-  ['place', '/aside ]'],
+  ['place', 'flock -w 10'],
   ['start', 'systemctl start'],
-  ['compare', undefined],
-  ['finish', '/finished ]; then'],
 ] as const;
 
 test.for(kills)('killed in the step %s, the same command finishes it', async ([step, text]) => {
@@ -232,8 +223,8 @@ test.for(kills)('killed in the step %s, it is undone with the old data', async (
 });
 
 test('an undo that is killed goes on, and no restore comes between', async () => {
-  await succeed(...restore, '--yes');
-  await killIn('return', '/withdrawn ]', [...restore, '--undo', '--yes']);
+  const undo = undoWords(await succeed(...restore, '--yes'));
+  await killIn('return', 'flock -w 10', [...restore, ...undo, '--yes']);
   expect(await run(...restore, '--yes')).toMatchObject({
     exitCode: 3,
     stderr: expect.stringContaining('is partly undone'),

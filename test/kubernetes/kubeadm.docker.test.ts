@@ -8,6 +8,7 @@ import { runOn } from '../fixtures/kubeadm/nodes.ts';
 import { pauseImage } from '../fixtures/kubeadm/parts.ts';
 import { writeObjects } from '../fixtures/kubeadm/write-objects.ts';
 import { temporaryFolder } from '../fixtures/snapshots.ts';
+import { undoWords } from '../fixtures/undo-words.ts';
 import { until } from '../fixtures/until.ts';
 
 const folder = temporaryFolder();
@@ -149,9 +150,10 @@ test('two of three members lose their disks: attach finds them, and one command 
 
 test('a restore over the running cluster, and its undo', async () => {
   await backUpAndChange();
-  await perform(...restore, '--yes');
+  const output = await perform(...restore, '--yes');
+  expect(output).toMatch(/with the same hash.*Start the control plane.*Compare with the backup/s);
   expect(await listed('secrets')).toEqual(everywhere('saved'));
-  await perform(...restore, '--undo', '--yes');
+  await perform(...restore, ...undoWords(output), '--yes');
   expect(await listed('secrets')).toEqual(everywhere('later'));
 });
 

@@ -19,6 +19,7 @@ import {
 } from '../fixtures/kubeadm/etcd-shapes.ts';
 import { loadImages, runOn } from '../fixtures/kubeadm/nodes.ts';
 import { temporaryFolder } from '../fixtures/snapshots.ts';
+import { undoWords } from '../fixtures/undo-words.ts';
 import { until } from '../fixtures/until.ts';
 
 const on = ['--on', 'my pods.yaml'];
@@ -281,9 +282,9 @@ describe('with TLS and flags, without a shell', () => {
       ['replace', 'etcd-0'],
     ])
       expect(await exits(3, ...repair, ...on, '--yes')).toContain('`--operator-paused`');
-    await perform('restore', 'backups', ...on, '--yes', '--operator-paused');
+    const output = await perform('restore', 'backups', ...on, '--yes', '--operator-paused');
     expect(await valueOn('etcd-2', '/shop/cart')).toBe('three apples');
-    await perform('restore', '--undo', ...on, '--yes', '--operator-paused');
+    await perform('restore', ...undoWords(output), ...on, '--yes', '--operator-paused');
     expect(await valueOn('etcd-2', '/shop/cart')).toBe('two pears');
   });
 });

@@ -2,6 +2,7 @@ import { mkdirSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { Manifest } from '../../src/backup/take/manifest.ts';
+import { requireIntact } from '../../src/backup/take/verify-backup.ts';
 import { chooseBackup } from '../../src/repair/restore/choose-backup.ts';
 import { manifest } from '../fixtures/rehearsal.ts';
 import { temporaryFolder, written } from '../fixtures/snapshots.ts';
@@ -64,7 +65,7 @@ test('names both backups if the newest one is damaged or truncated', async () =>
   const newest = backup(folder.path, 11);
   const both = (doubt: string) => new RegExp(`${nameOf(11)}, ${doubt}.* ${nameOf(10)}`);
   const choice = await chooseBackup(folder.path, [], { nowMs });
-  await expect(choice.verify(new AsyncDisposableStack())).rejects.toThrow(
+  await expect(choice.read(() => requireIntact(choice.path))).rejects.toThrow(
     both('cannot be restored'),
   );
   truncateSync(newest, 2);

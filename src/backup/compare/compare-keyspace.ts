@@ -34,6 +34,8 @@ export interface CompareOptions {
   /** At which the cluster is read; differs from the snapshot's after `--bump-revision`. */
   readonly revision?: number;
   readonly prefixDepth?: number;
+  /** Now and then, gets the number of keys that the member has served. */
+  readonly onRead?: ((keys: number) => void) | undefined;
 }
 
 /**
@@ -43,7 +45,7 @@ export interface CompareOptions {
 export async function compareKeyspace(
   snapshot: SnapshotSummary,
   client: EtcdClient,
-  { revision = snapshot.revision, prefixDepth = usualPrefixDepth }: CompareOptions = {},
+  { revision = snapshot.revision, prefixDepth = usualPrefixDepth, onRead }: CompareOptions = {},
 ): Promise<Comparison> {
   const listed = snapshot.prefixes.rows.map(({ prefix }) => prefix);
   const prefixes = prefixCounter(prefixDepth, listed);
@@ -51,6 +53,7 @@ export async function compareKeyspace(
   const failed = new AbortController();
   const reading = eachKey(readPages(client, { revision }), (kv) => {
     inCluster.add(recordOf(kv));
+    if (inCluster.count % 1000 === 0) onRead?.(inCluster.count);
     prefixes.add(kv.key, kv.key.length + kv.value.length);
   });
   await allSettled([

@@ -1,5 +1,5 @@
 import { usualBump } from '../../etcd/restore-tool.ts';
-import type { SnapshotSummary } from '../snapshot/open-snapshot.ts';
+import type { PeekedSnapshot } from '../snapshot/open-snapshot.ts';
 import { restoredRevision } from './restored-revision.ts';
 
 /** More than etcd can write. For 30 years, revisions stay within the 14 digits that clients in Lua keep. */
@@ -11,7 +11,7 @@ const originMs = Date.UTC(2026, 0, 1);
  * the clock, so it is also beyond those of an earlier restore, of which the backup knows nothing. If a cluster is
  * known to have reached the revision `seen`, it is beyond that by more than the cluster writes until it stops.
  */
-export function chooseBump(summary: SnapshotSummary, nowMs = Date.now(), seen = 0): number {
+export function chooseBump(summary: PeekedSnapshot, nowMs = Date.now(), seen = 0): number {
   const seconds = Math.floor((nowMs - originMs) / 1000);
   const byClock = Math.max(seconds * revisionsPerSecond, usualBump);
   // Only a wrong clock or a bump by hand puts a backup ahead.

@@ -6,7 +6,11 @@ import { readPages } from '../../etcd/read-keys.ts';
 import { restoreAgain } from '../../etcd/stale-entries.ts';
 import { DrillError, exitCode, messageOf } from '../../lib/errors.ts';
 import { amount } from '../../lib/format.ts';
-import { type Comparison, compareKeyspace } from '../compare/compare-keyspace.ts';
+import {
+  type CompareOptions,
+  type Comparison,
+  compareKeyspace,
+} from '../compare/compare-keyspace.ts';
 import { fingerprint, FingerprintSet } from '../snapshot/fingerprints.ts';
 import type { SnapshotSummary } from '../snapshot/open-snapshot.ts';
 import { eachKey, storedPages } from '../snapshot/stored-keys.ts';
@@ -74,15 +78,21 @@ export async function verifyRestore(
   { bump = 0, token, ...options }: HowRestored = {},
 ): Promise<VerifiedRestore> {
   await using backup = await openBackup(path);
-  return await compareRestored(await verifyBackup(backup, options), endpoints, bump, token);
+  return await compareRestored(await verifyBackup(backup, options), endpoints, { bump, token });
+}
+
+interface Comparing extends Pick<CompareOptions, 'onRead'> {
+  readonly bump: number;
+  readonly token: string | undefined;
+  /** Read all keys once more, to count what clients have changed since the restore. */
+  readonly countsChanges?: boolean;
 }
 
 /** The same for a backup that was verified before. */
 export async function compareRestored(
   backup: VerifiedBackup,
   endpoints: readonly [EtcdClient, ...EtcdClient[]],
-  bump: number,
-  token?: string,
+  { bump, token, countsChanges = true, onRead }: Comparing,
 ): Promise<VerifiedRestore> {
   const { voters: clients, ...cluster } = await requireOneNewCluster(endpoints, backup);
   const { summary } = backup;
@@ -90,7 +100,7 @@ export async function compareRestored(
   const [client] = clients;
   const expected = restoredRevision(summary, bump);
   const { revision, served, lost, changed, extra, differences } =
-    (await compared(summary, client, expected)) ??
+    (await compared(summary, client, expected, onRead)) ??
     (await comparedRaised(summary, client, expected));
   if (lost + changed + extra > 0) {
     const example = JSON.stringify(differences[0]?.key.toString());
@@ -129,7 +139,7 @@ export async function compareRestored(
     newest,
     keys: served,
     leasedKeys: summary.leasedKeys,
-    ...(newest > revision
+    ...(countsChanges && newest > revision
       ? await answerOf(client, countSince(client, summary))
       : { goneKeys: 0, changedKeys: 0 }),
     hash,
@@ -198,9 +208,10 @@ async function compared(
   summary: SnapshotSummary,
   client: EtcdClient,
   revision: number,
+  onRead?: CompareOptions['onRead'],
 ): Promise<ComparedAt | undefined> {
   try {
-    return { revision, ...(await compareKeyspace(summary, client, { revision })) };
+    return { revision, ...(await compareKeyspace(summary, client, { revision, onRead })) };
   } catch (error) {
     if (!(error instanceof EtcdError)) throw error;
     if (error.code !== outOfRange) throw notComparable(client, error);

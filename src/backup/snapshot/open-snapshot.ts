@@ -21,6 +21,21 @@ export type SnapshotSummary = Rehearsal['snapshot'] &
     readonly downgradeTo?: string;
   };
 
+/** What a snapshot says about itself, before anything is verified. */
+export type PeekedSnapshot = SnapshotSource &
+  Pick<
+    SnapshotSummary,
+    | keyof ReturnType<typeof readClusterState>
+    | 'sizeBytes'
+    | 'databaseBytes'
+    | 'sha256'
+    | 'isRaw'
+    | 'revision'
+  > & {
+    /** The number of records, if it is known. */
+    readonly revisions?: number;
+  };
+
 /** Slashes in a prefix: `/registry/pods/` has three. */
 export const usualPrefixDepth = 3;
 
@@ -54,16 +69,37 @@ export async function openSnapshot(
     readContent({ path, copy }, file, prefixDepth, visit),
   ]);
   return {
-    path,
-    ...(copy && { copy }),
-    sizeBytes: file.sizeBytes,
-    databaseBytes: file.database.meta.pageCount * file.database.meta.pageSize,
+    ...sizesOf(source, file),
     sha256,
     ...(file.isRaw && { isRaw: true }),
     ...state,
     ...keyspace,
     revision: Math.max(keyspace.revision, state.compactRevision),
   };
+}
+
+/**
+ * Reads only a few pages, so that a restore can begin while `openSnapshot` verifies the file. Undefined for a raw copy,
+ * which has no checksum to know it by. Throws a `DrillError`.
+ */
+export function peekSnapshot(source: SnapshotSource): PeekedSnapshot | undefined {
+  using file = openSnapshotFile(source);
+  if (file.isRaw) return undefined;
+  const state = readClusterState(file);
+  const [newest] = revisions(file);
+  return {
+    ...sizesOf(source, file),
+    sha256: storedHash(file),
+    ...state,
+    revision: Math.max(newest?.revision ?? 1, state.compactRevision),
+    ...(newest === undefined && { revisions: 0 }),
+  };
+}
+
+function sizesOf(source: SnapshotSource | string, { sizeBytes, database }: SnapshotFile) {
+  const { path, copy } = sourceOf(source);
+  const databaseBytes = database.meta.pageCount * database.meta.pageSize;
+  return { path, ...(copy && { copy }), sizeBytes, databaseBytes };
 }
 
 /**

@@ -1,7 +1,18 @@
 import { DrillError, exitCode } from '../../lib/errors.ts';
-import { type OpenOptions, openSnapshot, type SnapshotSummary } from '../snapshot/open-snapshot.ts';
+import {
+  type OpenOptions,
+  openSnapshot,
+  type PeekedSnapshot,
+  type SnapshotSummary,
+} from '../snapshot/open-snapshot.ts';
 import type { Manifest } from './manifest.ts';
 import { openBackup, type OpenedBackup } from './open-backup.ts';
+
+/** What a restore plans by while the backup is being verified. */
+export interface PeekedBackup {
+  readonly summary: PeekedSnapshot;
+  readonly manifest?: Manifest | undefined;
+}
 
 export interface VerifiedBackup {
   readonly summary: SnapshotSummary;
@@ -63,7 +74,7 @@ export function disagreements(summary: SnapshotSummary, manifest: Manifest): str
 }
 
 /** The members of the backed-up cluster. If etcd 3.4 or older restored it, the file also lists earlier ones. */
-export function membersOf({ summary, manifest }: VerifiedBackup): SnapshotSummary['members'] {
+export function membersOf({ summary, manifest }: PeekedBackup): SnapshotSummary['members'] {
   const listed = manifest?.members.map(memberText);
   const byText = new Map(summary.members.map((member) => [memberText(member), member]));
   return [...byText].flatMap(([text, member]) => (listed?.includes(text) === false ? [] : member));

@@ -1,9 +1,11 @@
 import { statSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { backupPath, standardInput } from '../../backup/packed/snapshot-source.ts';
+import { peekSnapshot } from '../../backup/snapshot/open-snapshot.ts';
 import { backupsIfAny } from '../../backup/take/backup-folder.ts';
 import { openBackup } from '../../backup/take/open-backup.ts';
 import { type VerifiedBackup, verifyBackup } from '../../backup/take/verify-backup.ts';
+import { quoted } from '../../lib/advice.ts';
 import { formatDuration } from '../../lib/duration.ts';
 import { DrillError } from '../../lib/errors.ts';
 import { amount } from '../../lib/format.ts';
@@ -19,29 +21,30 @@ import {
   nameOf,
   unfinishedIn,
 } from '../../repair/restore/progress.ts';
-import { type Restore, restoreSteps } from '../../repair/restore/restore-steps.ts';
+import { restoreSteps } from '../../repair/restore/restore-steps.ts';
+import type { Restore } from '../../repair/restore/shared-steps.ts';
 import { type Plan, suffixes } from '../../repair/restore/state.ts';
 import { requireReach, type Survey } from '../../repair/restore/survey.ts';
 import { ageText } from '../backup/backup-lines.ts';
 import { commandLine } from '../command-line.ts';
 import { performRepair, type Prepared, preparing } from '../repair.ts';
-import { print, say, screen, warnings } from '../screen.ts';
+import { print, program, say, screen, warnings } from '../screen.ts';
 import { accessOf, openCluster } from './open-cluster.ts';
 import { readBump } from './read-bump.ts';
 import { type RestoreFlags, restoreFlags } from './restore-flags.ts';
 import { restoreScript, scriptWithoutHosts } from './scripts.ts';
-import { asideText, shortPlan, warningsAbout } from './short-plan.ts';
+import {
+  asideText,
+  contentWarnings,
+  planWarnings,
+  shortPlan,
+  warningsAbout,
+} from './short-plan.ts';
 import { goOnCommand, undoCommand, waysOut } from './ways-out.ts';
 
 /** `restore` without `--member`: restores the whole cluster, or prints the plan or the script. */
 export async function restoreOnCluster(flags: RestoreFlags): Promise<number | void> {
-  const wishes = {
-    bump: readBump(flags),
-    newAddresses: flags['new-addresses'],
-    oldClusterStopped: flags['old-cluster-stopped'],
-    abandon: flags.abandon,
-    waysOut: (plan: Plan, canGoOn: boolean) => waysOut(flags, plan, canGoOn),
-  };
+  readBump(flags); // refuses a wrong value at once
   await using opened = new AsyncDisposableStack();
   // Only the backup tells whether drill must know the hosts: with k3s it need not.
   const found = await openCluster(flags, opened).catch((error: unknown) => {
@@ -52,37 +55,102 @@ export async function restoreOnCluster(flags: RestoreFlags): Promise<number | vo
   const unfinished = known && !flags.abandon ? unfinishedIn(known) : undefined;
   const choice = await choose(flags, known, unfinished);
   const { done, prepare } = preparing(flags.yes ? screen : warnings);
-  const verifying = { id: 'verify', title: `Verify ${basename(choice.path)}` };
-  const backup = await prepare(verifying, () => choice.verify(opened), backupText);
+  const file = opened.use(await choice.read(() => openBackup(choice.path)));
+  const verifying = choice.read(() =>
+    verifyBackup(file, { skipHashCheck: flags['skip-hash-check'] }),
+  );
+  // The copy of a packed backup must outlive its readers.
+  const settled = Promise.allSettled([verifying]);
+  opened.defer(async () => void (await settled));
+  if (known && flags.yes) {
+    const summary = await choice.read(async () => peekSnapshot(file)).catch(blame(verifying));
+    if (summary) {
+      const begun = { backup: { summary, manifest: file.manifest }, verifying, isVerified: false };
+      const restore = await planOn(known, begun, { flags, opened, prepare }).catch(
+        blame(verifying),
+      );
+      return await perform(restore, done, flags);
+    }
+  }
+  const step = { id: 'verify', title: `Verify ${basename(choice.path)}` };
+  const backup = await prepare(step, () => verifying, backupText);
   const script = await scriptWithoutHosts(backup, found, flags);
   if (script) return print(script);
   if (found instanceof DrillError) throw found;
-  const versions = await prepare(
-    { id: 'check', title: 'Check the hosts' },
-    async () => {
-      requireReach(found, flags['old-cluster-stopped']);
-      return checkHosts(found.sites, backup.summary, unfinished);
-    },
-    () => 'space, tools, folders',
+  const restore = await planOn(
+    found,
+    { backup, verifying, isVerified: true },
+    { flags, opened, prepare },
   );
-  const restore = {
-    plan: planRestore(backup, found, versions, wishes),
-    backup,
-    survey: found,
-    version: versions[0] ?? '',
-    lock: newLock('restore', flags['break-lock'], opened),
-    access: accessOf(flags, dirname(choice.path)),
-  };
-  if (flags.script) return print(restoreScript(restore, warningsAbout(restore)));
   if (flags.yes) return await perform(restore, done, flags);
+  const verified = { ...restore, backup };
+  if (flags.script) return print(restoreScript(verified, warningsAbout(verified)));
   const next = commandLine('restore', restoreFlags, {
     ...flags,
     file: fromHere(choice.path),
     yes: true,
   });
   const how = choice.path === standardInput ? 'pipe the backup into' : 'run';
-  say(...shortPlan(restore), `This is only the plan. To restore, ${how}:`);
+  say(...shortPlan(verified), `This is only the plan. To restore, ${how}:`);
   return print(`  ${next}`);
+}
+
+/** Damage to the backup explains any other error. */
+const blame =
+  (verifying: Promise<VerifiedBackup>) =>
+  async (error: unknown): Promise<never> => {
+    await verifying;
+    throw error;
+  };
+
+interface Planning {
+  readonly flags: RestoreFlags;
+  readonly opened: AsyncDisposableStack;
+  readonly prepare: ReturnType<typeof preparing>['prepare'];
+}
+
+async function planOn(
+  survey: Survey,
+  {
+    backup,
+    verifying,
+    isVerified,
+  }: Pick<Restore, 'backup' | 'isVerified'> & { readonly verifying: Promise<VerifiedBackup> },
+  { flags, opened, prepare }: Planning,
+): Promise<Restore> {
+  const unfinished = flags.abandon ? undefined : unfinishedIn(survey);
+  const versions = await prepare(
+    { id: 'check', title: 'Check the hosts' },
+    async () => {
+      requireReach(survey, flags['old-cluster-stopped']);
+      return checkHosts(survey.sites, backup.summary, unfinished);
+    },
+    () => 'space, tools, folders',
+  );
+  const plan = planRestore(backup, survey, versions, {
+    bump: readBump(flags),
+    newAddresses: flags['new-addresses'],
+    oldClusterStopped: flags['old-cluster-stopped'],
+    abandon: flags.abandon,
+    waysOut: (begun, canGoOn) => waysOut(flags, begun, canGoOn),
+  });
+  const verification = verifying.then(async (verified) => {
+    // Only the keys tell that the backup is of a Kubernetes which has its own way to restore.
+    await scriptWithoutHosts(verified, survey, flags);
+    const notices = contentWarnings({ plan, survey, backup: verified });
+    return { backup: verified, detail: backupText(verified), warnings: notices };
+  });
+  void Promise.allSettled([verification]); // thrown by its step
+  return {
+    plan,
+    backup,
+    verification,
+    isVerified,
+    survey,
+    version: versions[0] ?? '',
+    lock: newLock('restore', flags['break-lock'], opened),
+    access: accessOf(flags, dirname(backup.summary.path)),
+  };
 }
 
 /** For a folder, an unfinished restore goes on with its own file, even if there is a newer one by now. */
@@ -92,11 +160,7 @@ async function choose(
   unfinished: Plan | undefined,
 ): Promise<Choice> {
   const given = backupPath(flags.file);
-  const fileOf = (path: string): Choice => ({
-    path,
-    verify: async (opened) =>
-      verifyBackup(opened.use(await openBackup(path)), { skipHashCheck: flags['skip-hash-check'] }),
-  });
+  const fileOf = (path: string): Choice => ({ path, read: (work) => work() });
   if (!statSync(given, { throwIfNoEntry: false })?.isDirectory()) return fileOf(given);
   if (unfinished === undefined) return chooseBackup(given, survey ? clusterIdsOf(survey) : []);
   const { backup } = unfinished;
@@ -119,7 +183,10 @@ async function perform(
   flags: RestoreFlags,
 ): Promise<number> {
   const { plan, backup, survey, version } = restore;
-  const notices = warningsAbout(restore);
+  const notices = [
+    ...planWarnings(restore),
+    ...(restore.isVerified ? ((await restore.verification).warnings ?? []) : []),
+  ];
   if (isBegun(survey, plan)) say(`    The restore that began at ${plan.startedAt} goes on.`);
   say(...notices.map((notice) => `    WARNING: ${notice}`));
   const { exitCode, isComplete, tookMs, outageMs } = await performRepair(
@@ -143,11 +210,23 @@ async function perform(
   );
   if (isComplete)
     say(
-      `Restored in ${formatDuration(tookMs)}, with an outage of ${formatDuration(outageMs)}. ${asideText(
-        'old',
-        survey.sites.filter(({ name }) => plan.old.withData.includes(name)),
-        suffixes(plan).old,
-      )}`.trim(),
+      `Restored in ${formatDuration(tookMs)}, with an outage of ${formatDuration(outageMs)}.`,
+      ...oldDataLines(restore),
+      'To undo the restore, which first shows what that drops:',
+      `  ${undoCommand(flags, plan, false)}`,
     );
   return exitCode;
+}
+
+/** Clients may have written until the members stopped, which is after any backup. */
+function oldDataLines({ plan, survey }: Restore): string[] {
+  const { old } = suffixes(plan);
+  const sites = survey.sites.filter(({ name }) => plan.old.withData.includes(name));
+  if (sites.length === 0) return [];
+  const copies = sites.map(({ name }) => quoted(`${name}/member.${old}`)).join(' ');
+  return [
+    asideText('old', sites, old),
+    'Writes that came after the last backup, including those during this restore, are only there. To save them, copy these folders to this machine, and run:',
+    `  ${program()} rescue ${copies} --to rescued`,
+  ];
 }

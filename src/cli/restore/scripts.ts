@@ -11,7 +11,8 @@ import { assumedSite } from '../../repair/restore/assumed-hosts.ts';
 import { checksOf } from '../../repair/restore/check-hosts.ts';
 import { planRestore } from '../../repair/restore/plan.ts';
 import { rancherSteps } from '../../repair/restore/rancher-steps.ts';
-import { type Restore, restoreSteps } from '../../repair/restore/restore-steps.ts';
+import { restoreSteps } from '../../repair/restore/restore-steps.ts';
+import type { Restore } from '../../repair/restore/shared-steps.ts';
 import { findServers } from '../../repair/restore/servers.ts';
 import type { Survey } from '../../repair/restore/survey.ts';
 import { scriptOf } from '../../repair/script.ts';
@@ -24,7 +25,10 @@ import type { RestoreFlags } from './restore-flags.ts';
 import { backupWarnings, leftRunning, warningsAbout } from './short-plan.ts';
 
 /** The steps of a restore, with the checks that drill does for its plan. */
-export function restoreScript(restore: Restore, warnings: readonly string[]): string[] {
+export function restoreScript(
+  restore: Restore & { readonly backup: VerifiedBackup },
+  warnings: readonly string[],
+): string[] {
   const { backup, survey, plan, access } = restore;
   const check = {
     id: 'check',
@@ -55,10 +59,13 @@ export async function scriptWithoutHosts(
   const isWanted = flags.script || (distribution && flags.on === undefined && !flags.yes);
   if (isWanted && lacksSsh(found, flags.on)) return assumedScript(backup, found, flags);
   if (flags['data-dir'] === undefined && flags.unit === undefined) return undefined;
-  throw new DrillError(
+  throw onlyForScripts();
+}
+
+export const onlyForScripts = (): DrillError =>
+  new DrillError(
     '`--data-dir` and `--unit` are for `--script` without SSH. With `--on`, drill asks the hosts: remove them.',
   );
-}
 
 const ownRestores = {
   OpenShift: 'with its own script: follow "Restoring to a previous cluster state"',
@@ -127,6 +134,8 @@ async function assumedScript(
     survey,
     version,
     lock: newLock('restore', flags['break-lock'], new AsyncDisposableStack()),
+    verification: Promise.resolve({ backup }),
+    isVerified: true,
     mayAbandon: flags.abandon,
     access: found instanceof DrillError ? { ...access, file: undefined } : access,
   };

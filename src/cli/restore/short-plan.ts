@@ -8,7 +8,8 @@ import { listed, nameList } from '../../lib/listed.ts';
 import { hasLiveData } from '../../repair/restore/member-state.ts';
 import { absentMembers } from '../../repair/restore/plan.ts';
 import { hasMovedData, isBegun } from '../../repair/restore/progress.ts';
-import { type Restore, restoreSteps } from '../../repair/restore/restore-steps.ts';
+import { restoreSteps } from '../../repair/restore/restore-steps.ts';
+import type { Restore } from '../../repair/restore/shared-steps.ts';
 import type { Site } from '../../repair/restore/survey.ts';
 import type { Step } from '../../repair/step.ts';
 import { rescueWarnings, sizeText } from '../backup/backup-lines.ts';
@@ -16,8 +17,10 @@ import { flawsOf } from '../backup/flaws.ts';
 import { rawRisks } from '../backup/verify.ts';
 import { inheritedLines } from './plan-lines.ts';
 
+type Verified = Omit<Restore, 'backup'> & { readonly backup: VerifiedBackup };
+
 /** The plan of a restore of the whole cluster, to decide by. */
-export function shortPlan(restore: Restore): string[] {
+export function shortPlan(restore: Verified): string[] {
   const { plan, survey } = restore;
   return [
     isBegun(survey, plan)
@@ -56,12 +59,20 @@ export function asideText(which: string, sites: readonly Site[], suffix: string)
 }
 
 /** What somebody should know before this restore. */
-export const warningsAbout = (restore: Restore): string[] => [
-  ...backupWarnings(restore.backup),
+export const warningsAbout = (restore: Verified): string[] => [
+  ...planWarnings(restore),
+  ...contentWarnings(restore),
+];
+
+export const planWarnings = (restore: Restore): string[] => [
   ...(hasMovedData(restore.survey, restore.plan) ? [] : newerData(restore)),
   ...memberWarnings(restore),
-  ...clientWarnings(restore),
 ];
+
+/** These are known only once the whole backup is read. */
+export const contentWarnings = (
+  restore: Pick<Verified, 'backup' | 'survey' | 'plan'>,
+): string[] => [...backupWarnings(restore.backup), ...clientWarnings(restore)];
 
 export const backupWarnings = ({ summary, manifest }: VerifiedBackup): string[] => [
   ...flawsOf(summary, manifest),
@@ -126,7 +137,11 @@ function memberWarnings({ backup, survey, plan }: Restore): string[] {
   ].filter((warning) => warning !== false);
 }
 
-function clientWarnings({ backup, survey: { sites }, plan }: Restore): string[] {
+function clientWarnings({
+  backup,
+  survey: { sites },
+  plan,
+}: Pick<Verified, 'backup' | 'survey' | 'plan'>): string[] {
   const { kubernetes, authEnabled, revision } = backup.summary;
   const isAnonymous = sites.some(
     ({ place }) => place && !place.target.credentials && !place.target.tls?.cert,

@@ -16,14 +16,19 @@ const options = ['BatchMode=yes', 'ConnectTimeout=10', 'ServerAliveInterval=2'];
 const asRoot = (command: string): string =>
   `sh -c ${quoted(`[ "$(id -u)" = 0 ] || exec sudo -n ${command}; exec ${command}`)}`;
 
-/** Runs a program on a host as root. It gets the end of its input when drill ends. */
-export const runOnHost = (host: string, command: string): ChildProcess =>
+/** Runs a program on a host as root. It gets the end of its input when drill ends, unless that is an open file. */
+export const runOnHost = (
+  host: string,
+  command: string,
+  input: number | 'pipe' = 'pipe',
+): ChildProcess =>
   // In a session of its own, so that Ctrl-C does not reach it: faults must be reverted first.
   spawn(
     'ssh',
     ['-T', ...options.flatMap((option) => ['-o', option]), '--', host, asRoot(command)],
     {
       detached: true,
+      stdio: [input, 'pipe', 'pipe'],
     },
   );
 

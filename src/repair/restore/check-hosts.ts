@@ -1,5 +1,5 @@
 import minorOf from 'semver/functions/minor.js';
-import type { SnapshotSummary } from '../../backup/snapshot/open-snapshot.ts';
+import type { PeekedSnapshot } from '../../backup/snapshot/open-snapshot.ts';
 import { refuseNewer } from '../../backup/snapshot/refuse-newer.ts';
 import { restoreTool } from '../../etcd/restore-tool.ts';
 import { allSettled } from '../../lib/all-settled.ts';
@@ -13,7 +13,7 @@ import type { Plan } from './state.ts';
 import type { Site } from './survey.ts';
 
 /** The commands that fail if a restore on this host would. They change nothing. */
-export function checksOf(site: Site, { sizeBytes }: SnapshotSummary, unfinished?: Plan): Command[] {
+export function checksOf(site: Site, { sizeBytes }: PeekedSnapshot, unfinished?: Plan): Command[] {
   // The copy of the backup, and the database that is made from it. What a killed restore has left is removed first.
   const space = spaceCheckOf(site.host, 2 * sizeBytes, 'restore-*/attempt-*');
   const isStaged = unfinished !== undefined && stateOf(site, unfinished).hasRestoredData;
@@ -23,7 +23,7 @@ export function checksOf(site: Site, { sizeBytes }: SnapshotSummary, unfinished?
 /** Checks every host, and returns the versions of the programs that restore there. Throws a `DrillError`. */
 export async function checkHosts(
   sites: readonly Site[],
-  summary: SnapshotSummary,
+  summary: PeekedSnapshot,
   unfinished: Plan | undefined,
 ): Promise<string[]> {
   const versions = await allSettled(

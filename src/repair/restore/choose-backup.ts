@@ -3,16 +3,14 @@ import { backupsIfAny, type KeptBackup } from '../../backup/take/backup-folder.t
 import { type BackupDoubt, chooseNewest } from '../../backup/take/choose-newest.ts';
 import { readManifest } from '../../backup/take/manifest.ts';
 import { newerWithoutManifest } from '../../backup/take/newest-backup.ts';
-import { openBackup } from '../../backup/take/open-backup.ts';
-import { type VerifiedBackup, verifyBackup } from '../../backup/take/verify-backup.ts';
 import { advice } from '../../lib/advice.ts';
 import { DrillError, isSystemError } from '../../lib/errors.ts';
 import { amount } from '../../lib/format.ts';
 
 export interface Choice {
   readonly path: string;
-  /** Keeps the backup open until `opened` is disposed. Throws a `DrillError` that also names the backup before it. */
-  verify(opened: AsyncDisposableStack): Promise<VerifiedBackup>;
+  /** Runs what reads the backup. A `DrillError` then also names the backup before it. */
+  read<T>(work: () => Promise<T>): Promise<T>;
 }
 
 interface ChoiceOptions {
@@ -49,9 +47,9 @@ export async function chooseBackup(
   const { path } = newest;
   return {
     path,
-    async verify(opened) {
+    async read(work) {
       try {
-        return await verifyBackup(opened.use(await openBackup(path)));
+        return await work();
       } catch (error) {
         if (!(error instanceof DrillError) || isSystemError(error)) throw error;
         const why = `${basename(path)}, cannot be restored. ${error.message}`;

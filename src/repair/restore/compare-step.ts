@@ -1,21 +1,19 @@
+import { newestOf, sameHash } from '../../backup/restore/same-hash.ts';
 import { compareRestored } from '../../backup/restore/verify-restore.ts';
-import type { VerifiedBackup } from '../../backup/take/verify-backup.ts';
-import { openClient } from '../../etcd/client.ts';
+import { openAdmin } from '../../etcd/admin.ts';
+import { type EtcdClient, openClient } from '../../etcd/client.ts';
+import { EtcdError } from '../../etcd/error.ts';
 import { advice, quoted } from '../../lib/advice.ts';
+import { allSettled } from '../../lib/all-settled.ts';
 import { durationText } from '../../lib/duration.ts';
 import { DrillError, exitCode } from '../../lib/errors.ts';
 import { amount, count } from '../../lib/format.ts';
-import type { Step, StepResult } from '../step.ts';
+import type { Verdict } from '../../record/verdict.ts';
+import type { ClientPart, Step, StepResult } from '../step.ts';
 import { hasMark } from './member-state.ts';
-import { type Access, startsWithinMs, targetOf } from './shared-steps.ts';
-import { type Plan, tokenOf } from './state.ts';
+import { type Restore, startsWithinMs, targetOf } from './shared-steps.ts';
+import { tokenOf } from './state.ts';
 import type { Site } from './survey.ts';
-
-interface Compared {
-  readonly plan: Plan;
-  readonly backup: VerifiedBackup;
-  readonly access: Access;
-}
 
 const check = {
   assertion: 'restored',
@@ -24,9 +22,30 @@ const check = {
   measurements: [],
 };
 
-/** Compares the restored members with the backup. If that is not possible, the restore goes on, but does not pass. */
-export function compareStep(members: readonly Site[], restore: Compared): Step {
-  const { plan, backup, access } = restore;
+/**
+ * Compares the restored members with the backup. If that is not possible, the restore goes on, but does not pass. A
+ * control plane starts only on data that is known to be right, for which a hash is enough.
+ */
+export function compareSteps(
+  members: readonly Site[],
+  restore: Restore,
+  controlPlane: readonly Step[],
+): Step[] {
+  const { notes, script } = forScripts(restore);
+  const compare = { id: 'compare', title: 'Compare with the backup' };
+  const perform: ClientPart['perform'] = (_signal, show) => compareKeys(members, restore, show);
+  if (controlPlane.length === 0) return [{ ...compare, notes, client: { perform, script } }];
+  const hash = {
+    id: 'hash',
+    title: 'Check that the members have the restored data',
+    notes,
+    client: { perform: () => compareHashes(members, restore), script },
+    isOutage: true,
+  };
+  return [hash, ...controlPlane, { ...compare, client: { perform, script: [] } }];
+}
+
+function forScripts({ plan, backup, access }: Restore) {
   const { path, isRaw, databaseBytes } = backup.summary;
   const verify = [
     `${access.program} restore verify ${quoted(path)} --on ${quoted(access.file ?? '')}`,
@@ -35,22 +54,42 @@ export function compareStep(members: readonly Site[], restore: Compared): Step {
     ...(isRaw ? ['--skip-hash-check'] : []),
     ...(plan.members.length === 1 ? ['--new-addresses'] : []),
   ];
-  return {
-    id: 'compare',
-    title: 'Compare with the backup',
-    ...(access.file === undefined && {
-      notes: ['Run `drill restore verify` on a machine that reaches the members.'],
-    }),
-    client: {
-      perform: () => compare(members, restore),
-      script: access.file ? [`${verify.join(' ')} || { compared=$?; [ $compared = 2 ]; }`] : [],
-    },
-  };
+  return access.file === undefined
+    ? { notes: ['Run `drill restore verify` on a machine that reaches the members.'], script: [] }
+    : { notes: [], script: [`${verify.join(' ')} || { compared=$?; [ $compared = 2 ]; }`] };
 }
 
-async function compare(members: readonly Site[], restore: Compared): Promise<StepResult> {
-  const { plan, backup, access } = restore;
+/**
+ * Each tool has checked the backup against its SHA-256, and each member has started with the id that only its result has.
+ * So it is enough that they agree, and have as many keys as the backup.
+ */
+async function compareHashes(members: readonly Site[], restore: Restore): Promise<StepResult> {
+  const { plan, verification } = restore;
+  const { summary } = (await verification).backup;
   await using opened = new AsyncDisposableStack();
+  const clients = await openClients(members, restore, opened);
+  try {
+    const [keys] = await allSettled([
+      openAdmin(clients[0]).countKeys(plan.revision),
+      sameHash(clients, await newestOf(clients)),
+    ]);
+    if (keys === summary.keys) return { detail: `${amount(keys, 'key')}, with the same hash` };
+    const message = `${clients[0].target.member} has ${amount(keys, 'key')}, but the backup has ${count(summary.keys)}.`;
+    return { verdict: verdictOf(new DrillError(message, exitCode.violated)) };
+  } catch (error) {
+    if (error instanceof DrillError && error.code === exitCode.violated)
+      return { verdict: verdictOf(error) };
+    if (!(error instanceof DrillError || error instanceof EtcdError)) throw error;
+    // The full comparison gives the verdict.
+    return { detail: 'not possible', warnings: [error.message] };
+  }
+}
+
+async function openClients(
+  members: readonly Site[],
+  { backup }: Restore,
+  opened: AsyncDisposableStack,
+): Promise<[EtcdClient, ...EtcdClient[]]> {
   const targets = await Promise.all(members.map(targetOf));
   // The users are those of the backup now.
   const [first, ...others] = targets.map(({ credentials, ...target }) =>
@@ -59,12 +98,26 @@ async function compare(members: readonly Site[], restore: Compared): Promise<Ste
     ),
   );
   if (first === undefined) throw new Error('A restore has no members');
+  return [first, ...others];
+}
+
+async function compareKeys(
+  members: readonly Site[],
+  restore: Restore,
+  show: (progress: string) => void,
+): Promise<StepResult> {
+  const { plan, access } = restore;
+  const { backup } = await restore.verification;
+  await using opened = new AsyncDisposableStack();
+  const clients = await openClients(members, restore, opened);
+  const wasPlaced = members.every((site) => hasMark(site, plan, 'placed'));
+  const onRead = (keys: number): void =>
+    show(`${count(keys)} of ${amount(backup.summary.keys, 'key')}`);
   try {
     const { keys, alarms, notAsked, goneKeys, changedKeys } = await compareRestored(
       backup,
-      [first, ...others],
-      plan.bump,
-      tokenOf(plan),
+      clients,
+      { bump: plan.bump, token: tokenOf(plan), countsChanges: wasPlaced, onRead },
     );
     const where = notAsked.length === 0 ? 'every member' : amount(members.length, 'member');
     const summary = `${count(keys)} of ${amount(backup.summary.keys, 'key')} match on ${where}`;
@@ -72,19 +125,18 @@ async function compare(members: readonly Site[], restore: Compared): Promise<Ste
       (alarm) =>
         `The alarm ${alarm} of the backup is active, so the cluster refuses writes. ${advice`diagnose --on ${access.file ?? ''}`} says how to clear it.`,
     );
-    const wasPlaced = members.every((site) => hasMark(site, plan, 'placed'));
-    if (wasPlaced && goneKeys + changedKeys > 0)
+    if (goneKeys + changedKeys > 0)
       warnings.push(
         `The data was restored at ${plan.startedAt}, and clients have since deleted ${count(goneKeys)} and changed ${count(changedKeys)} of its keys. To restore them, too, run the command once more.`,
       );
     return { verdict: { ...check, status: 'held', summary, counts: { keys } }, warnings };
   } catch (error) {
     if (!(error instanceof DrillError)) throw error;
-    const { code, message } = error;
-    if (code !== exitCode.violated)
-      return { verdict: { ...check, status: 'inconclusive', summary: message } };
-    return {
-      verdict: { ...check, status: 'violated', summary: message, violations: [{ message }] },
-    };
+    return { verdict: verdictOf(error) };
   }
 }
+
+const verdictOf = ({ code, message }: DrillError): Verdict =>
+  code === exitCode.violated
+    ? { ...check, status: 'violated', summary: message, violations: [{ message }] }
+    : { ...check, status: 'inconclusive', summary: message };

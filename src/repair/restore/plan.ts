@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { chooseBump } from '../../backup/restore/choose-bump.ts';
 import { restoredRevision } from '../../backup/restore/restored-revision.ts';
-import { membersOf, type VerifiedBackup } from '../../backup/take/verify-backup.ts';
+import { membersOf, type PeekedBackup } from '../../backup/take/verify-backup.ts';
 import { withNewestData } from '../../diagnosis/data/newest.ts';
 import { canBump } from '../../etcd/restore-tool.ts';
 import { quorum } from '../../facts/quorum.ts';
@@ -28,7 +28,7 @@ export interface Wishes {
 
 /** The plan of the unfinished restore of this backup, or else a new one. `versions` are those of the members' tools. */
 export function planRestore(
-  backup: VerifiedBackup,
+  backup: PeekedBackup,
   survey: Survey,
   versions: readonly string[],
   wishes: Wishes,
@@ -85,7 +85,7 @@ function obstacleTo(plan: Plan, survey: Survey): string | undefined {
 }
 
 /** The id of a cluster changes with each restore, but its addresses stay. */
-function refuseForeign(backup: VerifiedBackup, { sites, listed: members }: Survey): void {
+function refuseForeign(backup: PeekedBackup, { sites, listed: members }: Survey): void {
   const former = membersOf(backup).flatMap(({ peerUrls }) => peerUrls);
   const now = sites.flatMap(({ host }) => host.member.peerUrls);
   if (!former.some((url) => now.includes(url)))
@@ -101,7 +101,7 @@ function refuseForeign(backup: VerifiedBackup, { sites, listed: members }: Surve
     );
 }
 
-function refuseAbsent(backup: VerifiedBackup, survey: Survey): void {
+function refuseAbsent(backup: PeekedBackup, survey: Survey): void {
   const absent = absentMembers(backup, survey);
   if (absent.length > 0)
     throw new DrillError(
@@ -110,10 +110,7 @@ function refuseAbsent(backup: VerifiedBackup, survey: Survey): void {
 }
 
 /** The names of the old members that drill does not reach. Unless the cluster is intact, those in its backup count, too. */
-export function absentMembers(
-  backup: VerifiedBackup,
-  { sites, listed: members }: Survey,
-): string[] {
+export function absentMembers(backup: PeekedBackup, { sites, listed: members }: Survey): string[] {
   const isSite = ({ name, peerUrls }: Plan['members'][number]): boolean =>
     sites.some(
       ({ host: { member } }) =>
@@ -130,7 +127,7 @@ export function absentMembers(
 }
 
 function bumpFor(
-  { summary }: VerifiedBackup,
+  { summary }: PeekedBackup,
   survey: Survey,
   versions: readonly string[],
   wished: number | undefined,

@@ -1,5 +1,4 @@
 import { restoredIds } from '../../backup/restore/running-members.ts';
-import type { VerifiedBackup } from '../../backup/take/verify-backup.ts';
 import type { Answer } from '../../etcd/locate-member.ts';
 import { DrillError, exitCode } from '../../lib/errors.ts';
 import { nameList } from '../../lib/listed.ts';
@@ -7,7 +6,7 @@ import { releasing, underLock } from '../lock.ts';
 import { refuse } from '../shell.ts';
 import type { Step } from '../step.ts';
 import { requireLiveData } from '../stores.ts';
-import { compareStep } from './compare-step.ts';
+import { compareSteps } from './compare-step.ts';
 import { hasMark, stateOf } from './member-state.ts';
 import { moves, removingCopies, requireSource } from './moves.ts';
 import { hasMovedData, membersIn } from './progress.ts';
@@ -16,43 +15,31 @@ import {
   awaitRunning,
   controlPlaneSteps,
   lockHosts,
-  type Planned,
+  type Restore,
   saveStep,
   startsWithinMs,
   stopSteps,
 } from './shared-steps.ts';
-import { placing, staging } from './stage.ts';
+import { stageSteps } from './stage-steps.ts';
+import { placing } from './stage.ts';
 import { isMarked, marking, type Plan, tokenOf } from './state.ts';
 import type { Site } from './survey.ts';
-
-export interface Restore extends Planned {
-  readonly backup: VerifiedBackup;
-  /** Of the programs that restore. */
-  readonly version: string;
-}
 
 /**
  * The steps that are left of a restore. The data is restored beside the old data while that still serves, so the outage
  * is only: stop, rename, start.
  */
 export function restoreSteps(restore: Restore): Step[] {
-  const { plan, survey, access, lock, backup, version } = restore;
+  const { plan, survey, access, lock } = restore;
   const members = membersIn(survey, plan);
   const unstaged = members.filter((site) => !stateOf(site, plan).hasRestoredData);
   // Also a host that was left out, and is back with its old data.
   const unplaced = survey.sites.filter((site) => stateOf(site, plan).live !== 'restored');
-  const stage = {
-    id: 'stage',
-    title: `Restore beside the old data of ${nameList(unstaged)}`,
-    commands: unstaged.map(({ host }) =>
-      staging(host, { plan, summary: backup.summary, version, lock }),
-    ),
-  };
   const save = saveStep(survey.sites, access, (answers) => refuseOvertaken(restore, answers));
   const controlPlane = controlPlaneSteps(survey.sites, members);
   return [
     lockHosts(restore, (site) => requireOpen(site, plan)),
-    ...(unstaged.length > 0 ? [stage] : []),
+    ...stageSteps(unstaged, restore),
     ...(hasMovedData(survey, plan) ? [] : [save]),
     {
       id: 'ready',
@@ -64,9 +51,7 @@ export function restoreSteps(restore: Restore): Step[] {
     ...stopSteps(unplaced, lock),
     placeStep(members, restore),
     startStep(members, restore),
-    // API servers start only on data that is known to be right.
-    { ...compareStep(members, restore), isOutage: controlPlane.length > 0 },
-    ...controlPlane,
+    ...compareSteps(members, restore, controlPlane),
     finishStep(members, restore),
   ];
 }

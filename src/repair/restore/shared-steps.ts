@@ -1,5 +1,6 @@
 import { takeBackup } from '../../backup/take/take-backup.ts';
 import { takeFromAny } from '../../backup/take/take-from-any.ts';
+import type { PeekedBackup, VerifiedBackup } from '../../backup/take/verify-backup.ts';
 import { targetNow } from '../../cluster/external/target-now.ts';
 import { withNewestData } from '../../diagnosis/data/newest.ts';
 import { awaitServing } from '../../etcd/await-serving.ts';
@@ -15,7 +16,7 @@ import { privateFolder } from '../../lib/private-folder.ts';
 import { isTimeout } from '../../lib/wait.ts';
 import { lockStep, type RepairLock, underLock } from '../lock.ts';
 import { refuse } from '../shell.ts';
-import type { Step } from '../step.ts';
+import type { Step, StepResult } from '../step.ts';
 import { plansIn } from './progress.ts';
 import { type Plan, stateFolder } from './state.ts';
 import type { Site, Survey } from './survey.ts';
@@ -40,6 +41,16 @@ export interface Planned {
   readonly access: Access;
   /** For a script that was written without a look at the hosts: it gives up any restore that it finds unfinished. */
   readonly mayAbandon?: boolean;
+}
+
+export interface Restore extends Planned {
+  readonly backup: PeekedBackup;
+  /** Ends when the whole backup is verified, which goes on beside the first steps. */
+  readonly verification: Promise<StepResult & { readonly backup: VerifiedBackup }>;
+  /** That was done before the plan, so no step waits for it. */
+  readonly isVerified: boolean;
+  /** Of the programs that restore. */
+  readonly version: string;
 }
 
 /**

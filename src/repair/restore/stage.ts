@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { initialCluster } from '../../backup/restore/planned-member.ts';
-import type { SnapshotSummary } from '../../backup/snapshot/open-snapshot.ts';
+import type { PeekedSnapshot } from '../../backup/snapshot/open-snapshot.ts';
 import { hashBytes } from '../../backup/snapshot/snapshot-file.ts';
 import { restoreArguments, restoreTool } from '../../etcd/restore-tool.ts';
 import { quoted } from '../../lib/advice.ts';
@@ -15,20 +15,30 @@ import { isMarked, marking, type Plan, stateFolder, suffixes, tagOf, tokenOf } f
 
 export interface Staging {
   readonly plan: Plan;
-  readonly summary: SnapshotSummary;
+  readonly summary: PeekedSnapshot;
   /** Of the programs that restore. */
   readonly version: string;
   readonly lock: RepairLock;
 }
 
-/** The commands that restore the backup beside the data of a member, which may go on running. */
-export function staging(host: Host, { plan, summary, version, lock }: Staging): Command[] {
+/** The commands that restore a backup beside the data of a member, which may go on running. */
+export interface StagingCommands {
+  /** They copy the backup and run the tool, and may begin before the backup is verified. */
+  readonly prepare: readonly Command[];
+  /** Makes the result the staged data, once the backup is verified. */
+  readonly keep: Command;
+  /** Instead of that, removes the result. */
+  readonly discard: Command;
+}
+
+export function staging(host: Host, { plan, summary, version, lock }: Staging): StagingCommands {
   const { member, files } = host;
   // Each attempt has a folder of its own, because the tool of a killed drill may still write.
   const attempt = `${stateFolder(plan)}/attempt-${randomUUID().slice(0, 8)}`;
   const copy = `${member.dataFolder}/${attempt}/backup.db`;
+  const { program } = restoreTool(version, {});
   const restore = host.tool([
-    restoreTool(version, {}).program,
+    program,
     ...restoreArguments({
       snapshot: copy,
       name: member.name,
@@ -44,15 +54,22 @@ export function staging(host: Host, { plan, summary, version, lock }: Staging): 
   // The tool logs a page even if all is well.
   const quietly = `said=$({\n${restore.script}\n} 2>&1) || { echo "$said" >&2; exit 1; }`;
   const isNeeded = `! ${isMarked(plan, 'placed')} && ! { ${canMove(moves.place, member, plan)}; }`;
-  return [
-    underLock(lock, host, beginning(member, plan, attempt)),
-    command(files, [`cat >${quoted(copy)}`], { input: summary, withinMs: toolWithinMs }),
-    { ...restore, script: quietly },
-    underLock(lock, host, [
+  return {
+    prepare: [
+      underLock(lock, host, beginning(member, plan, attempt)),
+      command(files, [`cat >${quoted(copy)}`], {
+        input: summary,
+        withinMs: toolWithinMs,
+        doing: 'copying',
+      }),
+      { ...restore, script: quietly, doing: `running ${program}` },
+    ],
+    keep: underLock(lock, host, [
       ...when(isNeeded, [...requireSame(summary, attempt), ...keeping(member, plan, attempt)]),
       `rm -rf ${attempt}`,
     ]),
-  ];
+    discard: underLock(lock, host, [`rm -rf ${attempt}`]),
+  };
 }
 
 /** The command that moves the data of a stopped member aside, and its staged data into that place. */
@@ -77,10 +94,13 @@ const beginning = (member: Folders, plan: Plan, attempt: string): string[] => [
   ]),
 ];
 
-function requireSame(summary: SnapshotSummary, attempt: string): string[] {
-  const hashed = summary.isRaw ? summary.sizeBytes : summary.sizeBytes - hashBytes;
+/** The tool has compared its copy with the checksum at the end, so only a raw copy is hashed here. */
+function requireSame(summary: PeekedSnapshot, attempt: string): string[] {
+  const checksum = summary.isRaw
+    ? `sha256sum <${attempt}/backup.db`
+    : `tail -c ${hashBytes} ${attempt}/backup.db | od -An -v -tx1 | tr -d ' \\n'`;
   return [
-    `head -c ${hashed} ${attempt}/backup.db | sha256sum | grep -q ^${summary.sha256} ||`,
+    `${checksum} | grep -q ^${summary.sha256} ||`,
     `  ${refuse(`${summary.path} was replaced while drill used it. Copy it to a name that no job writes to.`)}`,
   ];
 }

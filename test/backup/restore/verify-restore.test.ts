@@ -405,8 +405,12 @@ test('takes no snapshot of a member that has its id from the restored log', asyn
   const memberId = BigInt(`0x${restoredIds([{ peerUrls }], 'of-the-plan')[0]?.id}`);
   const state = { version: '3.7.3', memberId, ids: [memberId], peerURLs: peerUrls, latest: 10n };
   const stale = await member('m1', state);
-  await expect(compareRestored(backup, [stale], 0, 'another')).rejects.toThrow('does not list');
-  expect(await compareRestored(backup, [stale], 0, 'of-the-plan')).toMatchObject({ keys: 191 });
+  await expect(compareRestored(backup, [stale], { bump: 0, token: 'another' })).rejects.toThrow(
+    'does not list',
+  );
+  expect(await compareRestored(backup, [stale], { bump: 0, token: 'of-the-plan' })).toMatchObject({
+    keys: 191,
+  });
 });
 
 test('is inconclusive if it cannot store a snapshot', async () => {

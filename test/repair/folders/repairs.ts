@@ -50,7 +50,8 @@ export async function restore(hosts: Hosts, flags: Flags = {}): Promise<Repair> 
     waysOut: ({ id }, canGoOn) => [`go on: ${canGoOn}`, `--undo --id ${id}`, '--abandon'],
   });
   const lock = newLock('restore', flags.breakLock ?? false, shared.held);
-  const steps = restoreSteps({ plan, backup, survey, version: '3.6.0', access, lock });
+  const verified = { verification: Promise.resolve({ backup }), isVerified: true };
+  const steps = restoreSteps({ plan, backup, ...verified, survey, version: '3.6.0', access, lock });
   return { id: plan.id, commands: commandsOf(steps) };
 }
 

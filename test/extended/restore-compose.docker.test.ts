@@ -1,20 +1,19 @@
-import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { globSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { type EtcdClient, openClient } from '../../src/etcd/client.ts';
 import { type ComposeProject, startComposeProject } from '../fixtures/docker/compose-project.ts';
 import { docker } from '../fixtures/docker/docker.ts';
-import { drill, startDrill } from '../fixtures/drill.ts';
+import { drill } from '../fixtures/drill.ts';
 import { keysIn } from '../fixtures/keys-in.ts';
 import { temporaryFolder } from '../fixtures/snapshots.ts';
-import { until } from '../fixtures/until.ts';
 
 const name = 'drill-test-restore';
 const folder = temporaryFolder();
 const options = { cwd: folder.path, env: { DRILL_PASSWORD: 'secret' } };
 const restore = ['restore', 'backups', '--on', 'prod.yaml'];
-const long = { tags: ['long'], timeout: 300_000 };
+const long = { timeout: 300_000 };
 let project: ComposeProject;
 
 async function succeed(...words: string[]): Promise<string> {
@@ -43,42 +42,30 @@ beforeAll(async () => {
   await put('saved');
   const { address } = await project.targetOf('etcd1');
   await succeed('backup', '--endpoints', address, '--to', 'backups');
+  await succeed('attach', `compose:${name}`, '--save', 'prod.yaml');
 }, 600_000);
 afterAll(async () => {
   await project[Symbol.asyncDispose]();
   folder[Symbol.dispose]();
 });
 
-test(
-  'two of three members lose their disks: attach finds them, and one command restores',
-  { timeout: 300_000 },
-  async () => {
-    await put('later');
-    await project.compose('kill', 'etcd1', 'etcd2');
-    for (const member of ['etcd1', 'etcd2']) await project.inVolume(member, 'rm -r /data/etcd');
-    await drill(['attach', `compose:${name}`, '--save', 'prod.yaml'], options);
-    const output = await succeed(...restore, '--yes');
-    expect(output).toContain('etcd3 has newer data than the backup');
-    expect(output).toContain('1 of 1 key match on every member');
-    await expectKeys(['saved']);
-    expect(await project.inVolume('etcd3', 'ls /data/etcd/member.before-*/snap')).toContain('db');
-  },
-);
-
-test('after Ctrl-C in the outage, an undo brings the old data back', long, async () => {
-  await put('later');
-  await using started = startDrill([...restore, '--yes'], options);
-  await until('the members to stop', 120_000, async () => started.says('✓ Stop') || undefined);
-  started.signal('SIGINT');
-  expect(await started.ended).toMatchObject({
-    exitCode: 130,
-    stderr: expect.stringContaining('The restore is unfinished'),
-  });
-  await succeed(...restore, '--undo', '--yes');
-  await expectKeys(['later', 'saved']);
+test('a damaged backup is refused after it was copied, and leaves nothing on the hosts', async () => {
+  const [good = ''] = globSync(join(folder.path, 'backups/*.db'));
+  const bytes = readFileSync(good);
+  bytes.writeUInt8(bytes.readUInt8(bytes.length - 1) ^ 1, bytes.length - 1);
+  writeFileSync(join(folder.path, 'damaged.db'), bytes);
+  const { exitCode, stderr } = await drill(
+    ['restore', 'damaged.db', '--on', 'prod.yaml', '--yes'],
+    options,
+  );
+  expect(exitCode).toBe(3);
+  expect(stderr).toMatch(/damaged.db is damaged: its SHA-256 is/);
+  expect(stderr).not.toContain('unfinished');
+  expect(await project.inVolume('etcd1', 'ls /data/etcd')).toBe('member');
 });
 
-test('the script does the same', long, async () => {
+test('the script restores', long, async () => {
+  await put('later');
   writeFileSync(join(folder.path, 'restore.sh'), await succeed(...restore, '--script'));
   // The fixture shortens the path of drill in what it prints.
   const env = { PATH: `${process.cwd()}:${process.env['PATH']}` };
