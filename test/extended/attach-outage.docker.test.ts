@@ -65,14 +65,23 @@ test('a container is found while its script keeps failing before etcd', async ()
 });
 
 test.for([
-  ['--label=com.docker.swarm.task.id=1', 'Swarm would replace its container'],
-  ['--rm', 'Create it again without that flag'],
-] as const)('a container with %s is not repaired', async ([flag, why]) => {
+  [
+    'a task of Swarm',
+    ['--volume=/data', '--label=com.docker.swarm.task.id=1'],
+    'Swarm would replace its container',
+  ],
+  ['a container with --rm', ['--volume=/data', '--rm'], 'Create it again without that flag'],
+  [
+    'a volume in memory',
+    ['--mount=dst=/data,volume-opt=type=tmpfs,volume-opt=device=tmpfs'],
+    'Keep it mounted in a container that is not a member',
+  ],
+] as const)('%s is not repaired', async ([, flags, why]) => {
   const engine = await connectEngine({ env: process.env });
   const { reference } = await resolveEtcdImage({ engine, announce, request: undefined });
   const container = `${project}-guarded`;
   onTestFinished(async () => void (await docker(['rm', '-fv', container])));
-  const words = [flag, '--volume=/data', '--entrypoint=etcd', reference, '--data-dir=/data'];
+  const words = [...flags, '--entrypoint=etcd', reference, '--data-dir=/data'];
   await docker(['create', '--name', container, ...words]);
   const place = { container, target: { member: 'm1', address: 'm1.invalid:2379' } };
   const opening = { opened: new AsyncDisposableStack(), announce, isOperatorPaused: false };
