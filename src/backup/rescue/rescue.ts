@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import type { Disk } from '../../diagnosis/state/disk.ts';
 import { DrillError, exitCode, explained, messageOf } from '../../lib/errors.ts';
 import { count } from '../../lib/format.ts';
 import { Damaged } from '../snapshot/damaged.ts';
@@ -7,7 +8,7 @@ import type { Taken } from '../take/manifest.ts';
 import type { Database, Evidence, Folder } from './evidence.ts';
 import { sharedPuts } from './judge/databases.ts';
 import type { Doubt } from './judge/doubt.ts';
-import { doubtsAboutNewer } from './judge/newer-data.ts';
+import { doubtsAboutNewer, doubtsAboutOtherFolders } from './judge/newer-data.ts';
 import { judge, type Judgement, reachOf, type Route } from './judge/judge.ts';
 import { nothingSaved } from './nothing-saved.ts';
 import { type Deletions, readPast, replayUntil } from './point-in-time.ts';
@@ -69,10 +70,17 @@ export async function examine(
   };
 }
 
+interface Wanted {
+  readonly to: string;
+  readonly until?: number | undefined;
+  /** The `member` folders on the disks of the members, if drill could look there. */
+  readonly disks?: readonly Disk[];
+}
+
 /** Saves the best backup that can be rebuilt, or the one at the revision `until`. Throws if there is none. */
 export function rescue(
   examined: Examined,
-  { to, until }: { readonly to: string; readonly until?: number | undefined },
+  { to, until, disks = [] }: Wanted,
   surroundings: Surroundings,
 ): Promise<Rescued> {
   const { routes, witnesses } = examined.judgement;
@@ -90,7 +98,12 @@ export function rescue(
     const isSettled = past !== undefined && isCommitted(applied, witnesses);
     // From a backup of before a restore, the entries would make other revisions than they did on the members.
     const isProven = agreedRevision > route.base.revision;
-    const newer = past ? [] : doubtsAboutNewer(examined, summary.revision);
+    const newer = past
+      ? []
+      : [
+          ...doubtsAboutNewer(examined, summary.revision),
+          ...doubtsAboutOtherFolders(disks, summary.keys),
+        ];
     const doubts = [...route.doubts, ...newer, ...doubtsAboutRelease(place.etcd, applied, summary)]
       .filter(({ code }) => !isSettled || !aboutTheEnd.has(code))
       .filter(({ code }) => !isProven || code !== 'unproven-backup');

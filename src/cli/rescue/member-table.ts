@@ -83,7 +83,7 @@ export function tableLines(rows: readonly Row[], { logsBegin }: Judgement): stri
 }
 
 function beginText({ index, origin }: NonNullable<Judgement['logsBegin']>): string {
-  if (origin === 'empty') return 'a start on empty disks, and know of no write before that';
+  if (origin === 'empty') return 'the start of the cluster on empty disks';
   return origin === 'restored'
     ? 'the restore with which the cluster began'
     : `entry ${count(index)}`;

@@ -26,6 +26,10 @@ export function nextLines(
       `This is the data from before a restore. Next: write back the keys that the cluster lacks with`,
       `  ${advice`recover --from ${path} --prefix PREFIX --other-cluster --on ${on}`}`,
     ];
+  if (doubts.some(({ code }) => code === 'overlooked-data'))
+    return [
+      `Next: delete nothing. Copy those folders, and save their data with ${advice`rescue COPY1 COPY2 --to OTHER-DIR`}`,
+    ];
   const serving = copies.filter(({ answers }) => answers).map(({ name }) => name);
   // The copy of a running member says little about it, and a restore would drop what it acknowledges meanwhile.
   if (serving.length > copies.length / 2)

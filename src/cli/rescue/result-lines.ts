@@ -56,6 +56,8 @@ function doubtText(doubt: Doubt): string {
       return `The members' files do not lead up to the backup ${doubt.path} (revision ${count(doubt.revision)}): they are outdated, or the cluster began anew. That backup may be the better one.`;
     case 'newer-database':
       return `Writes may be missing: the database of ${doubt.name} is at the higher revision ${count(doubt.revision)}. To save that database, rescue a copy of its folder alone, without \`wal\`.`;
+    case 'overlooked-data':
+      return `Keys may be missing: ${doubt.name} started empty, although ${doubt.path} has older data with more keys. The backup has only what was written since.`;
     case 'replay-failed':
       return 'The files may have more: etcd ended early in another replay. If the warning names a cause on this machine, remove it and run the command again.';
     case 'differs-from-log':

@@ -4,7 +4,10 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import type { Database, Folder } from '../../../src/backup/rescue/evidence.ts';
 import { emptyDatabase, judge, reachOf } from '../../../src/backup/rescue/judge/judge.ts';
-import { doubtsAboutNewer } from '../../../src/backup/rescue/judge/newer-data.ts';
+import {
+  doubtsAboutNewer,
+  doubtsAboutOtherFolders,
+} from '../../../src/backup/rescue/judge/newer-data.ts';
 import { startable } from '../../../src/backup/rescue/judge/startable.ts';
 import { forEachEntry } from '../../../src/backup/rescue/replay/entries.ts';
 import { hashOfPut, requestOf } from '../../../src/backup/rescue/wal/entry.ts';
@@ -501,6 +504,17 @@ test('the beginning of the logs is told', async () => {
   expect(await beginOf({})).toEqual({ index: 1, origin: 'empty' });
   expect(await beginOf({ restored: true })).toEqual({ index: 1, origin: 'restored' });
   expect(await beginOf({ after: 40 })).toEqual({ index: 41, origin: undefined });
+});
+
+test('a folder that a member overlooked is named if it has more keys than the result', () => {
+  const folder = { clusterId: 'aa', beginsEmpty: true };
+  const own = { ...folder, path: '/new/member', firstRequestAtMs: 2000, changedAtMs: 3000 };
+  const nested = { ...folder, path: '/new/etcd/member', changedAtMs: 1000, keys: 250 };
+  const disks = [{ name: 'm1', serves: true, folders: { value: { own, others: [nested] } } }];
+  expect(doubtsAboutOtherFolders(disks, 3)).toEqual([
+    { code: 'overlooked-data', name: 'm1', path: '/new/etcd/member' },
+  ]);
+  expect(doubtsAboutOtherFolders(disks, 250)).toEqual([]);
 });
 
 /** Leaders come and go, and each reaches some members with some of its entries. */

@@ -17,6 +17,8 @@ export type Doubt =
   | { readonly code: 'other-backup'; readonly path: string; readonly revision: number }
   /** A database of this member has a higher revision than the result. */
   | { readonly code: 'newer-database'; readonly name: string; readonly revision: number }
+  /** This member began empty, although the folder at `path` has more keys. */
+  | { readonly code: 'overlooked-data'; readonly name: string; readonly path: string }
   /** etcd ended early on a route that promised more. */
   | { readonly code: 'replay-failed' }
   | { readonly code: 'differs-from-log' | 'unproven-backup'; readonly name: string }

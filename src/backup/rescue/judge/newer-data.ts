@@ -1,4 +1,6 @@
 import { withNewestData } from '../../../diagnosis/data/newest.ts';
+import { overlookedFolders } from '../../../diagnosis/data/unserved.ts';
+import type { Disk } from '../../../diagnosis/state/disk.ts';
 import { type Database, type Evidence, isIntact } from '../evidence.ts';
 import type { Doubt } from './doubt.ts';
 import { hadLeader } from './standing.ts';
@@ -24,4 +26,17 @@ export function doubtsAboutNewer(
   if (earlier && earlier.revision > revision)
     doubts.push({ code: 'other-backup', path: earlier.name, revision: earlier.revision });
   return doubts;
+}
+
+/** Whether members began empty beside folders with more than the `keys` of the result. */
+export function doubtsAboutOtherFolders(disks: readonly Disk[], keys: number): Doubt[] {
+  const counted = disks.flatMap((disk) => {
+    const { own, others = [] } = disk.folders.value ?? {};
+    return own ? { ...disk, folders: { value: { own: { ...own, keys }, others } } } : [];
+  });
+  return overlookedFolders(counted).map(({ name, folder }) => ({
+    code: 'overlooked-data',
+    name,
+    path: folder.path,
+  }));
 }
