@@ -1,13 +1,11 @@
-import { readDisks } from '../backup/disks/read-disks.ts';
 import { standardInput } from '../backup/packed/snapshot-source.ts';
+import { consultDisks } from '../backup/rescue/consult-disks.ts';
 import { copyCluster } from '../backup/rescue/copy-cluster.ts';
 import { findEtcd } from '../backup/rescue/replay/find-etcd.ts';
 import { examine, listDeletions, rescue, type Surroundings } from '../backup/rescue/rescue.ts';
 import { removeAbandoned, withWorkFolder } from '../backup/rescue/work-folder.ts';
 import { removeLeftovers } from '../backup/take/part-files.ts';
 import { readClusterFile } from '../cluster/external/cluster-file.ts';
-import type { Place } from '../cluster/external/identify-members.ts';
-import type { Disk } from '../diagnosis/state/disk.ts';
 import { printSteps } from '../docker/setup/print-steps.ts';
 import { DrillError, exitCode } from '../lib/errors.ts';
 import { privateFolder } from '../lib/private-folder.ts';
@@ -84,8 +82,10 @@ function refuseConflicts(given: Given): void {
 async function perform(given: Given, work: string, signal: AbortSignal): Promise<number> {
   const { to, until } = given;
   const folders = sourcesIn(given.folders, given['wal-dir']);
-  const places = given.on === undefined ? [] : await readClusterFile(given.on, process.env);
-  const copied = places.length === 0 ? [] : await copyCluster(places, { work, signal, warn });
+  const copied =
+    given.on === undefined
+      ? []
+      : await copyCluster(await readClusterFile(given.on, process.env), { work, signal, warn });
   const choice = {
     image: given.etcd,
     program: given['etcd-program'],
@@ -102,7 +102,8 @@ async function perform(given: Given, work: string, signal: AbortSignal): Promise
   const sources = [...copies, ...folders];
   const revision = given.deletions ? 'oldest' : (until ?? Infinity);
   const backups = given.backup.map((path) => (path === '-' ? standardInput : path));
-  await using examined = await examine(sources, [to, ...backups], revision, surroundings);
+  await using read = await examine(sources, [to, ...backups], revision, surroundings);
+  const examined = await consultDisks(read, copies, warn);
   const members = memberRows(examined, copies);
   const { logsBegin } = examined.judgement;
   if (!given.json) say(...tableLines(members, examined.judgement), '');
@@ -112,22 +113,9 @@ async function perform(given: Given, work: string, signal: AbortSignal): Promise
     else say(...deletionLines(listed));
     return exitCode.held;
   }
-  const reached = places.filter((_, at) => copied[at]?.state !== 'unreachable');
-  const disks = logsBegin?.origin === 'empty' ? await disksAt(reached) : [];
-  const rescued = await rescue(examined, { to, until, disks }, surroundings);
+  const rescued = await rescue(examined, { to, until }, surroundings);
   if (given.json) print(JSON.stringify({ members, logsBegin, ...rescued }, null, 2));
   else
     say(...resultLines(rescued, examined), '', ...nextLines(rescued, examined, copies, given.on));
   return rescued.doubts.length > 0 ? exitCode.inconclusive : exitCode.held;
-}
-
-/** Members that began empty may have been meant to start from another folder. */
-async function disksAt(places: readonly Place[]): Promise<Disk[]> {
-  const disks = await readDisks(places.map((place) => ({ place, serves: true })));
-  for (const { name, folders } of disks)
-    if (folders.unseen)
-      warn(
-        `Older data may lie beside that of ${name}, where drill could not look: ${folders.unseen}`,
-      );
-  return disks;
 }

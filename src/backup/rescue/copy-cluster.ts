@@ -16,6 +16,7 @@ import { settleLog } from './wal/live-log.ts';
 
 /** A copy of the files of a member. That of an unreachable one is empty. */
 export interface Copied extends Source {
+  readonly place: Place;
   readonly state: 'running' | 'stopped' | 'unreachable';
   /** It runs, and served a snapshot. */
   readonly answers?: boolean;
@@ -41,7 +42,7 @@ export async function copyCluster(
       // A part of a log would look like a whole one.
       await rm(to, { recursive: true, force: true });
       await mkdir(to);
-      return { name, dataFolder: to, state: 'unreachable', unread: `the files of ${name}` };
+      return { name, place, dataFolder: to, state: 'unreachable', unread: `the files of ${name}` };
     }
   };
   const copies = await allSettled(places.map(copy));
@@ -89,7 +90,7 @@ async function copyOne(
   const release = await ownRelease(member, warn);
   const state = isRunning ? 'running' : 'stopped';
   const unread = failure !== undefined && { unread: `the database of ${name}` };
-  return { name, dataFolder: to, state, answers, member, release, ...unread };
+  return { name, place, dataFolder: to, state, answers, member, release, ...unread };
 }
 
 /** Returns why not, because a bad sector in the database must not cost the log. */

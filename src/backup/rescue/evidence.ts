@@ -5,6 +5,8 @@ export interface Evidence {
   readonly folders: readonly Folder[];
   /** Intact backups of this cluster, newest first. */
   readonly backups: readonly Database[];
+  /** The folders after whose last write the other members founded an empty cluster. */
+  readonly stranded?: readonly string[];
 }
 
 /** The files of one member. Without a log and a database, its disk is lost. */

@@ -32,6 +32,8 @@ export interface Surroundings {
 /** What was read, and what follows from it. */
 export interface Examined extends Evidence, FoundBackups {
   readonly judgement: Judgement;
+  /** The `member` folders on the disks of the members, if drill has looked there. */
+  readonly disks?: readonly Disk[];
 }
 
 export interface Rescued extends Taken {
@@ -70,17 +72,10 @@ export async function examine(
   };
 }
 
-interface Wanted {
-  readonly to: string;
-  readonly until?: number | undefined;
-  /** The `member` folders on the disks of the members, if drill could look there. */
-  readonly disks?: readonly Disk[];
-}
-
 /** Saves the best backup that can be rebuilt, or the one at the revision `until`. Throws if there is none. */
 export function rescue(
   examined: Examined,
-  { to, until, disks = [] }: Wanted,
+  { to, until }: { readonly to: string; readonly until?: number | undefined },
   surroundings: Surroundings,
 ): Promise<Rescued> {
   const { routes, witnesses } = examined.judgement;
@@ -102,7 +97,7 @@ export function rescue(
       ? []
       : [
           ...doubtsAboutNewer(examined, summary.revision),
-          ...doubtsAboutOtherFolders(disks, summary.keys),
+          ...doubtsAboutOtherFolders(examined.disks ?? [], summary.keys),
         ];
     const doubts = [...route.doubts, ...newer, ...doubtsAboutRelease(place.etcd, applied, summary)]
       .filter(({ code }) => !isSettled || !aboutTheEnd.has(code))

@@ -377,6 +377,14 @@ describe('a second history is named, and the one with the newest data saved', ()
     );
   });
 
+  test('unless the newer one was founded empty, without a member that has the data', async () => {
+    const pair = [1, 2].map((id) => member(id, { entries: history(100, {}, 'b') }));
+    const folders = await Promise.all([...pair, member(3, { to: 30 })]);
+    const baseOf = (stranded: string[]) =>
+      judge({ folders, backups: [], stranded }).routes[0]?.base.name;
+    expect([baseOf([]), baseOf(['m3'])]).toEqual(['m1', 'm3']);
+  });
+
   test('if nothing is left of the first, but a member never started in the second', async () => {
     const among = async (...ids: number[]) =>
       (await judged([1, 2].map((id) => member(id, { entries: history(20, starts(...ids)) }))))

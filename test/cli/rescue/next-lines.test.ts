@@ -8,6 +8,8 @@ import { manifest } from '../../fixtures/rehearsal.ts';
 import { change, logWriter } from '../../fixtures/rescue/log-writer.ts';
 import { goldenSnapshot, temporaryFolder, written } from '../../fixtures/snapshots.ts';
 
+const place = { target: { member: 'm1', address: '127.0.0.1:0' } };
+
 /** The advice for the only member of a cluster of etcd 3.5, whose files are whole. */
 async function adviceFor(name: string, copy?: Partial<Copied>): Promise<string> {
   using folder = temporaryFolder();
@@ -33,7 +35,7 @@ async function adviceFor(name: string, copy?: Partial<Copied>): Promise<string> 
     backups: [],
   };
   const examined = { ...evidence, unread: [], judgement: judge(evidence) };
-  const copies = copy ? [{ name, dataFolder: '', state: 'stopped' as const, ...copy }] : [];
+  const copies = copy ? [{ name, place, dataFolder: '', state: 'stopped' as const, ...copy }] : [];
   return nextLines({ path: 'rescued.db', manifest, doubts: [] }, examined, copies).join('\n');
 }
 

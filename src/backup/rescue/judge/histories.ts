@@ -14,15 +14,21 @@ export interface History {
 }
 
 /**
- * Sorts logs into histories. A cluster that began anew, or was forced to, has a second one. The first has the newest
- * data, as in `diagnose`; if a history has no database that tells, it is the longest.
+ * Sorts logs into histories. A cluster that began anew, or was forced to, has a second one. As in `diagnose`, that of a
+ * `stranded` member comes first, and otherwise the one with the newest data.
  */
-export function historiesOf(folders: readonly Logged[]): History[] {
+export function historiesOf(folders: readonly Logged[], stranded: readonly string[]): History[] {
   const histories = split(folders).toSorted((a, b) => endOf(b.chain) - endOf(a.chain));
+  const first =
+    histories.find((history) => history.folders.some(({ name }) => stranded.includes(name))) ??
+    newestOf(histories);
+  return first ? [first, ...histories.filter((history) => history !== first)] : histories;
+}
+
+/** Undefined if a history has no database that tells its revision. */
+function newestOf(histories: readonly History[]): History | undefined {
   const told = histories.map((history) => ({ history, status: progressOf(history) }));
-  const [newest] = told.every(({ status }) => status) ? withNewestData(told) : [];
-  if (newest === undefined) return histories;
-  return [newest.history, ...histories.filter((history) => history !== newest.history)];
+  return told.every(({ status }) => status) ? withNewestData(told)[0]?.history : undefined;
 }
 
 /** A database lags behind its log, in which each later entry may add a revision. */

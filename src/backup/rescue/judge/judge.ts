@@ -51,11 +51,11 @@ export interface Judgement {
  * Decides what is known about a cluster. Every acknowledged write is in the logs of a quorum. So if the voters without
  * a whole log are no quorum, the best whole log has them all.
  */
-export function judge({ folders, backups }: Evidence): Judgement {
+export function judge({ folders, backups, stranded = [] }: Evidence): Judgement {
   const logged = folders.filter(
     (folder): folder is Logged => !!folder.log && hadLeader(folder.log),
   );
-  const histories = historiesOf(logged);
+  const histories = historiesOf(logged, stranded);
   const [history = noHistory] = histories;
   const logs = history.folders.map(({ log }) => log);
   // The database of a folder without a usable log is judged by its content alone.
