@@ -13,6 +13,11 @@ export async function performOne(hosts: Hosts, command: Repair['commands'][numbe
   }
 }
 
+/** Its owner stays alive, and keeps its lock. */
+export async function performAll(hosts: Hosts, commands: Repair['commands']): Promise<void> {
+  for (const command of commands) await performOne(hosts, command);
+}
+
 /** Runs a repair to its end, or is killed before the first command of a step. */
 export async function perform(
   hosts: Hosts,
@@ -23,8 +28,7 @@ export async function perform(
   const end = commands.findIndex(({ step }) => step === before);
   if (before !== undefined) expect(end, `the step ${before}`).toBeGreaterThanOrEqual(0);
   try {
-    for (const command of commands.slice(0, end < 0 ? undefined : end))
-      await performOne(hosts, command);
+    await performAll(hosts, commands.slice(0, end < 0 ? undefined : end));
   } finally {
     lapseLocks(hosts);
   }

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { copyOf, find, names, newHosts, remove, useHosts, start, writeData } from './hosts.ts';
-import { everywhere, perform, performOne, restoredBy, serving } from './perform.ts';
+import { everywhere, perform, performAll, restoredBy, serving } from './perform.ts';
 import { replace, restore, undo } from './repairs.ts';
 
 useHosts();
@@ -22,7 +22,7 @@ test.for([
     const hosts = newHosts();
     const first = await restore(hosts);
     const at = first.commands.findIndex((each) => each.step === step);
-    for (const command of first.commands.slice(0, at)) await performOne(hosts, command);
+    await performAll(hosts, first.commands.slice(0, at));
     remove(hosts, 'm2/the log.restored-*/*.wal');
     await expect(perform(hosts, { commands: first.commands.slice(at) })).rejects.toThrow(
       `m2: The restored data is missing in ${hosts.root}/m2/it's data.`,
@@ -53,7 +53,7 @@ test('a member that a reboot has started between two renames is set aside, too',
   const first = await perform(hosts, restore(hosts), 'place');
   const again = await restore(hosts);
   const place = again.commands.findIndex(({ step }) => step === 'place');
-  for (const command of again.commands.slice(0, place)) await performOne(hosts, command);
+  await performAll(hosts, again.commands.slice(0, place));
   // The lock is renewed, the old data moves, its folder is kept, and then the restored data would move.
   hosts.failingWrite = 4;
   await expect(perform(hosts, { commands: again.commands.slice(place) })).rejects.toThrow(
@@ -72,18 +72,17 @@ test('while a restore runs, other repairs are refused, and it ends well', async 
   const early = await restore(hosts, { backup: 'b' });
   const first = await restore(hosts);
   const at = first.commands.findIndex(({ step }) => step === 'ready');
-  for (const command of first.commands.slice(0, at)) await performOne(hosts, command);
+  await performAll(hosts, first.commands.slice(0, at));
   const others = [
     restore(hosts),
     restore(hosts, { abandon: true }),
     undo(hosts),
     replace(hosts, 'm1'),
   ];
-  for (const other of [early, ...(await Promise.all(others))])
-    for (const command of other.commands.filter(({ step, host }) => step === 'lock' && host === 0))
-      await expect(performOne(hosts, command)).rejects.toThrow(
-        /^m1: Another repair is running: restore-on-.*-pid-\d+-\w+\. Wait until it ends\. If it hangs and you cannot end it, add --break-lock\.$/,
-      );
+  for (const { commands } of [early, ...(await Promise.all(others))])
+    await expect(performAll(hosts, commands)).rejects.toThrow(
+      /^m1: Another repair is running: restore-on-.*-pid-\d+-\w+\. Wait until it ends\. If it hangs and you cannot end it, add --break-lock\.$/,
+    );
   await perform(hosts, { commands: first.commands.slice(at) });
   expect(serving(hosts)).toEqual(restoredBy(first));
 });
@@ -92,7 +91,7 @@ test('a repair whose lock was broken changes nothing more', async () => {
   const hosts = newHosts();
   const first = await restore(hosts);
   const at = first.commands.findIndex(({ step }) => step === 'stop');
-  for (const command of first.commands.slice(0, at)) await performOne(hosts, command);
+  await performAll(hosts, first.commands.slice(0, at));
   await perform(hosts, undo(hosts, { breakLock: true }));
   await expect(perform(hosts, { commands: first.commands.slice(at) })).rejects.toThrow(
     'has lost its lock',
