@@ -40,7 +40,7 @@ export async function runChild(
       : undefined;
   const ended = explained(
     () => Promise.all([text(stdout), text(stderr), once(child, 'close')]),
-    (reason) => `Cannot start \`${child.spawnfile}\`: ${reason}. Install it, or add it to PATH.`,
+    (reason) => cannotStart(child.spawnfile, reason),
   );
   const [output, errors] = await pTimeout(ended, {
     milliseconds: withinMs,
@@ -52,6 +52,9 @@ export async function runChild(
   if (code === 0 && unsent !== undefined) throw new DrillError(`${name}: ${unsent}.`);
   return { code, stdout: output, stderr: errors };
 }
+
+export const cannotStart = (program: string, reason: string): string =>
+  `Cannot start \`${program}\`: ${reason}. Install it, or add it to PATH.`;
 
 function startOnFile(
   start: (stdin: number) => ChildProcess,

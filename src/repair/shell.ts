@@ -1,10 +1,11 @@
 import { spawn } from 'node:child_process';
 import { Readable } from 'node:stream';
+import { openChildShell } from '../cluster/external/child-shell.ts';
 import { runOnHost } from '../cluster/external/ssh.ts';
 import type { CommandResult, Session } from '../cluster/session.ts';
 import { quoted } from '../lib/advice.ts';
 import { DrillError } from '../lib/errors.ts';
-import { type Input, type Limits, runChild } from './run-child.ts';
+import { cannotStart, type Input, type Limits, runChild } from './run-child.ts';
 
 /** A way to run scripts somewhere: by SSH, in a container, or on this machine. */
 export interface Shell {
@@ -24,8 +25,7 @@ export function sshShell(host: string, session?: Session): Shell {
   return {
     async run({ script, input, ...limits }) {
       if (session === undefined) throw new Error(`There is no connection to ${host}`);
-      if (input === undefined)
-        return outputOf(host, await session.run(`set -e; ${script}`, limits.withinMs));
+      if (input === undefined) return runIn(session, host, { script, ...limits });
       const start = (stdin: number | 'pipe') => runOnHost(host, `sh -ec ${quoted(script)}`, stdin);
       return outputOf(host, await runChild(host, start, input, limits));
     },
@@ -59,6 +59,30 @@ export function programShell(name: string, words: readonly [string, ...string[]]
     },
   };
 }
+
+/** The same, but commands without input share one shell. That saves the half second that a container takes to start. */
+export async function openProgramShell(
+  name: string,
+  words: readonly [string, ...string[]],
+  opened: AsyncDisposableStack,
+): Promise<Shell> {
+  const [program, ...rest] = words;
+  const session = opened.use(
+    await openChildShell(spawn(program, rest, { detached: true }), name, undefined, {
+      unstarted: (reason) => new DrillError(cannotStart(program, reason)),
+      ended: (said) => new DrillError(`${name}: the shell has ended. ${said.trim()}`.trim()),
+    }),
+  );
+  const shell = programShell(name, words);
+  return {
+    ...shell,
+    run: (request) =>
+      request.input === undefined ? runIn(session, name, request) : shell.run(request),
+  };
+}
+
+const runIn = async (session: Session, name: string, { script, withinMs }: Request & Limits) =>
+  outputOf(name, await session.run(`set -e; ${script}`, withinMs));
 
 function withInput(line: string, input: Input): string {
   if (input instanceof Readable) throw new Error('A stream cannot be part of a script');

@@ -31,8 +31,8 @@ async function hostsOf(moment: string): Promise<{ hosts: Hosts; id: string }> {
     writeFileSync(join(hosts.root, path), content);
   }
   for (const name of names) if (states[moment]?.running.includes(name)) start(hosts, name);
-  const [{ id = '' } = {}] = plansIn(await surveyOf(hosts));
-  return { hosts, id };
+  const [plan] = plansIn(await surveyOf(hosts));
+  return { hosts, id: plan?.id ?? '' };
 }
 
 test.for(['staged', 'half placed', 'started'])(

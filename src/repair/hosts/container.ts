@@ -1,16 +1,17 @@
 import type { Container, MemberDescription } from '../../cluster/external/describe/description.ts';
 import { labels } from '../../docker/engine.ts';
 import { quoted } from '../../lib/advice.ts';
-import { programShell, refuse } from '../shell.ts';
+import { openProgramShell, programShell, refuse } from '../shell.ts';
 import { command } from '../step.ts';
 import { graceSeconds, type Host, toolWithinMs } from './host.ts';
 
 /** A member in a container of Docker or Compose. `shellImage` has `sh`, which the member's own image may lack. */
-export function containerHost(
+export async function containerHost(
   member: MemberDescription,
   { container: name, image }: Container,
   shellImage: string,
-): Host {
+  opened: AsyncDisposableStack,
+): Promise<Host> {
   const here = programShell(name, ['sh']);
   const container = quoted(name);
   const beside = (program: string, of: string): [string, ...string[]] => [
@@ -27,7 +28,7 @@ export function containerHost(
     `--entrypoint=${program}`,
     of,
   ];
-  const files = programShell(name, beside('sh', shellImage));
+  const files = await openProgramShell(name, beside('sh', shellImage), opened);
   return {
     member,
     files,

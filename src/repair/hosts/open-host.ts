@@ -36,7 +36,7 @@ export async function openHost(
       return statefulPodHost(member, member.runner, isOperatorPaused);
     if (member.runner.kind !== 'container')
       throw new Error('A member without a host is no container');
-    return inContainer(member, member.runner, announce);
+    return inContainer(member, member.runner, { opened, announce });
   }
   const session = opened.use(await openHostShell(place.host));
   const member = await describeMember(place, session);
@@ -56,7 +56,7 @@ export function onHost(member: MemberDescription, shell: Shell): Host {
 async function inContainer(
   member: MemberDescription,
   runner: Container,
-  announce: Announce,
+  { opened, announce }: Pick<Opening, 'opened' | 'announce'>,
 ): Promise<Host> {
   if (!runner.hasVolume)
     throw new DrillError(
@@ -64,7 +64,7 @@ async function inContainer(
     );
   const engine = await connectEngine({ env: process.env });
   requireReturn(member, await whyContainerNotReturn(engine, runner, member.invocation));
-  return containerHost(member, runner, await sidecarImage(engine, announce));
+  return containerHost(member, runner, await sidecarImage(engine, announce), opened);
 }
 
 function requireReturn({ name }: MemberDescription, whyNot: string | undefined): void {
