@@ -1,12 +1,12 @@
 /**
- * `npm run bench:restore [megabytes]`: restores a backup of 1 GB over a running cluster on three hosts with systemd, once by
- * the usual procedure and once with `drill restore`, and then replaces a member. Fails unless drill keeps the cluster down at most half as long.
+ * `npm run bench:restore [megabytes]`: restores a backup of 1 GB on three hosts with systemd, by hand and with `drill restore`,
+ * each over a dead and over a running cluster, and then replaces a member. Fails if a ratio is above its limit.
  */
 import { globSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
+import { execa } from 'execa';
 import { openClient } from '../src/etcd/client.ts';
-import { docker } from '../test/fixtures/docker/docker.ts';
 import { onHost, reinstall, withMember } from '../test/fixtures/docker/restore-hosts.ts';
 import { startStagingHosts } from '../test/fixtures/docker/staging-hosts.ts';
 import { drill } from '../test/fixtures/drill.ts';
@@ -30,31 +30,58 @@ await reinstall(
 await must('attach', '--hosts', hosts.names.join(','), '--save', 'cluster.yaml');
 const backup = await makeBackup();
 
-// Its copy to the hosts does not count. Afterwards the cluster has the data, as it would before any real restore.
-for (const host of hosts.names) await docker(['cp', backup, `${host}:/srv/backup.db`]);
-await onEach(() => 'sync');
-const usualMs = await longestOutage(usualProcedure);
-await onEach(() => `rm -r /srv/backup.db ${dataFolder}.old`);
-let restoreMs = 0;
-const drillMs = await longestOutage(async () => {
-  restoreMs = await timed(() =>
-    must('restore', backup, '--on', 'cluster.yaml', '--new-addresses', '--yes'),
-  );
+await killAll();
+const deadByHandMs = await longestOutage(async () => {
+  await Promise.all(hosts.names.map(copyTo));
+  await byHand();
 });
+await tidy(`${dataFolder}.old`);
+// The copy does not count here, because the cluster serves meanwhile.
+const runningByHandMs = await longestOutage(byHand);
+await tidy(`${dataFolder}.old /srv/backup.db`);
+
+const restore = () => must('restore', backup, '--on', 'cluster.yaml', '--new-addresses', '--yes');
+const runningMs = await longestOutage(restore);
+await tidy(`${dataFolder}/member.before-*`);
+await killAll();
+const deadMs = await longestOutage(restore);
+await tidy(`${dataFolder}/member.before-*`);
 const replaceMs = await timed(() =>
   must('replace', hosts.names[2] ?? '', '--on', 'cluster.yaml', '--yes'),
 );
 
+const rows = [
+  { title: 'dead cluster, from the command', ms: deadMs, byHandMs: deadByHandMs, limit: 1.2 },
+  { title: 'running cluster, outage', ms: runningMs, byHandMs: runningByHandMs, limit: 0.5 },
+];
 console.log(
   table([
-    [`restore of ${megabytes} MB`, 'seconds without a read'],
-    ['stop, etcdutl on each host, start', seconds(usualMs)],
-    ['drill restore', seconds(drillMs)],
-    ['ratio (limit 0.50)', (drillMs / usualMs).toFixed(2)],
+    [`${megabytes} MB: seconds without a read`, 'drill', 'by hand', 'ratio', 'limit'],
+    ...rows.map(({ title, ms, byHandMs, limit }) => [
+      title,
+      seconds(ms),
+      seconds(byHandMs),
+      (ms / byHandMs).toFixed(2),
+      limit.toFixed(2),
+    ]),
   ]),
 );
-console.log(`The whole restore took ${seconds(restoreMs)} s, and replace ${seconds(replaceMs)} s.`);
-process.exitCode = drillMs <= usualMs / 2 ? 0 : 1;
+console.log(`replace took ${seconds(replaceMs)} s.`);
+process.exitCode = rows.every(({ ms, byHandMs, limit }) => ms <= limit * byHandMs) ? 0 : 1;
+
+function killAll(): Promise<void> {
+  return onEach(() => 'systemctl kill -s KILL etcd; systemctl stop etcd; sync');
+}
+
+/** No measurement pays for the writes of the one before. */
+function tidy(paths: string): Promise<void> {
+  return onEach(() => `rm -r ${paths}; sync`);
+}
+
+async function copyTo(host: string): Promise<void> {
+  const write = `ssh ${host} "sudo sh -c 'cat >/srv/backup.db'" <"$0"`;
+  await execa('sh', ['-c', write, backup], { env: hosts.env });
+}
 
 async function must(...words: string[]): Promise<void> {
   const { exitCode, stdout, stderr } = await drill(words, { env: hosts.env, cwd: folder.path });
@@ -87,13 +114,14 @@ async function onEach(script: (name: string, index: number) => string): Promise<
 }
 
 /** At its fastest: on all hosts at once, without typing. */
-async function usualProcedure(): Promise<void> {
+async function byHand(): Promise<void> {
   const urls = hosts.addresses.map((address) => `https://${address.replace(/\d+$/, '2380')}`);
   const cluster = hosts.names.map((name, index) => `${name}=${urls[index]}`).join(',');
+  const token = `by-hand-${Date.now()}`;
   await onEach(() => 'systemctl stop etcd');
   await onEach(
     (name, index) => `mv ${dataFolder} ${dataFolder}.old
-etcdutl snapshot restore /srv/backup.db --data-dir ${dataFolder} --name ${name} --initial-cluster ${cluster} --initial-cluster-token usual --initial-advertise-peer-urls ${urls[index]} --bump-revision 1000000000 --mark-compacted
+etcdutl snapshot restore /srv/backup.db --data-dir ${dataFolder} --name ${name} --initial-cluster ${cluster} --initial-cluster-token ${token} --initial-advertise-peer-urls ${urls[index]} --bump-revision 1000000000 --mark-compacted
 chown -R etcd: ${dataFolder}
 systemctl start --no-block etcd`,
   );
