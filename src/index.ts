@@ -16,7 +16,7 @@ export { type Scenario, scenario } from './run/scenario.ts';
 export type { Stage, StageWatch, StepName } from './run/stage.ts';
 
 // The cluster and its clients
-export { type Restore, restoreMembers } from './backup/restore/restore-members.ts';
+export { type Restore, restoreMembers } from './repair/restore/restore-started.ts';
 export type { Client } from './cluster/client.ts';
 export { type Cluster, withElection } from './cluster/cluster.ts';
 export { disksOf, keepMounted, unmountKept } from './cluster/member-disk.ts';

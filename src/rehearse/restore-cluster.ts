@@ -5,7 +5,8 @@ import { allSettled } from '../lib/all-settled.ts';
 import { DrillError, exitCode, messageOf } from '../lib/errors.ts';
 import type { Phase } from '../lib/phase.ts';
 import { eventually } from '../lib/wait.ts';
-import { restoreFiles, SnapshotRefused } from '../backup/restore/restore-members.ts';
+import { SnapshotRefused } from '../repair/hosts/started.ts';
+import { restoreStopped } from '../repair/restore/restore-started.ts';
 import type { SnapshotSummary } from '../backup/snapshot/open-snapshot.ts';
 
 /** etcd reads its whole database before it answers. */
@@ -28,7 +29,7 @@ export async function restoreCluster(
   signal: AbortSignal,
 ): Promise<void> {
   try {
-    await phase('restore', () => restoreFiles(members, { snapshot, copy, isRaw }));
+    await phase('restore', () => restoreStopped(members, { snapshot, copy, isRaw }));
     signal.throwIfAborted();
     await startRestored(members, phase, signal);
   } catch (error) {

@@ -4,7 +4,8 @@ import { refuse } from './shell.ts';
 
 // Lines for the `files` shell of a host.
 
-export type Folders = Pick<MemberDescription, 'dataFolder' | 'logFolder' | 'owner' | 'runner'>;
+export type Folders = Pick<MemberDescription, 'dataFolder' | 'logFolder' | 'owner'> &
+  Partial<Pick<MemberDescription, 'runner'>>;
 
 export const hasSeparateLog = ({ dataFolder, logFolder }: Folders): boolean =>
   logFolder !== `${dataFolder}/member/wal`;
@@ -29,7 +30,7 @@ export function createFolders(member: Folders): string[] {
   const [user = '0', group = '0'] = owner.split(':');
   const create = (folder: string): string =>
     // In a pod, the shell is etcd's own user, who may not own the volume.
-    member.runner.kind === 'stateful-pod'
+    member.runner?.kind === 'stateful-pod'
       ? `mkdir -p -m 700 ${quoted(folder)}`
       : `install -d -m 700 -o ${quoted(user)} -g ${quoted(group)} ${quoted(folder)}`;
   return [

@@ -74,7 +74,7 @@ export const beforeMoving = (member: Folders): string[] => [
   // etcd locks its database, however it was started.
   '[ ! -e member/snap/db ] || flock -w 10 member/snap/db true ||',
   `  ${refuse(`An etcd still has its data in ${member.dataFolder} open. Stop that process.`)}`,
-  ...(member.runner.kind === 'stateful-pod' ? [takeNotesAlong] : []),
+  ...(member.runner?.kind === 'stateful-pod' ? [takeNotesAlong] : []),
 ];
 
 /** Bitnami's start script notes the member's id, and its removal. It fails, or deletes the data, if that is another one. */

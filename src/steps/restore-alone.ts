@@ -4,7 +4,7 @@ import type { Member } from '../cluster/member.ts';
 import { DrillError, exitCode } from '../lib/errors.ts';
 import type { Stage } from '../run/stage.ts';
 import { eventually } from '../lib/wait.ts';
-import { restoreFiles } from '../backup/restore/restore-members.ts';
+import { restoreStopped } from '../repair/restore/restore-started.ts';
 import { compareHashes } from '../etcd/compare-hashes.ts';
 
 /** What happened to a member that was restored alone. */
@@ -32,7 +32,7 @@ export async function restoreAlone(
   const { members } = cluster;
   const [other = member] = cluster.except(member);
   const named = token === 'own' ? await tokenOf(other) : `drill-${randomUUID()}`;
-  await restoreFiles([member], { snapshot }, { members, token: named });
+  await restoreStopped([member], { snapshot }, { members, token: named });
   observe?.('restored-alone', { file: basename(snapshot) }, member);
   await member.start();
   const subject = `an effect of restoring only ${member.name}`;

@@ -1,4 +1,4 @@
-import { restoreMembers } from '../backup/restore/restore-members.ts';
+import { restoreMembers } from '../repair/restore/restore-started.ts';
 import type { Backup } from '../backup/take/take-backup.ts';
 import { canBump, usualBump } from '../etcd/restore-tool.ts';
 import type { Phase } from '../lib/phase.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { classified, type Startable, startRestored } from '../../src/rehearse/restore-cluster.ts';
-import { SnapshotRefused } from '../../src/backup/restore/restore-members.ts';
+import { SnapshotRefused } from '../../src/repair/hosts/started.ts';
 import { openAdmin } from '../../src/etcd/admin.ts';
 import { openClient } from '../../src/etcd/client.ts';
 import { DrillError, exitCode } from '../../src/lib/errors.ts';

@@ -1,14 +1,14 @@
 import { mayHaveOldMembers } from '../../etcd/releases/releases.ts';
-import type { SnapshotSummary } from '../snapshot/open-snapshot.ts';
-import { membersOf, type VerifiedBackup } from '../take/verify-backup.ts';
+import type { PeekedSnapshot } from '../snapshot/open-snapshot.ts';
+import { membersOf, type PeekedBackup } from '../take/verify-backup.ts';
 import type { PlannedMember } from './planned-member.ts';
 import { addressesOf, probeAll } from './running-members.ts';
 
 /** Names the unnamed members of a backup that have probably started, so that they count as voters. */
 export async function withAddedMembers(
-  backup: VerifiedBackup,
+  backup: PeekedBackup,
   plan: readonly PlannedMember[],
-): Promise<SnapshotSummary> {
+): Promise<PeekedSnapshot> {
   const summary = { ...backup.summary, members: membersOf(backup) };
   if (!mayLackNames(backup)) return summary;
   const members = summary.members.map(async (member) => {
@@ -27,7 +27,7 @@ export async function withAddedMembers(
 }
 
 /** Otherwise, a member without a name has never started. */
-export function mayLackNames({ summary, manifest }: VerifiedBackup): boolean {
+export function mayLackNames({ summary, manifest }: PeekedBackup): boolean {
   const version = manifest?.etcdVersion ?? summary.clusterVersion;
   return mayHaveOldMembers(version);
 }

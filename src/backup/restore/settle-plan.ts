@@ -2,7 +2,9 @@ import { randomUUID } from 'node:crypto';
 import { canBump } from '../../etcd/restore-tool.ts';
 import { DrillError } from '../../lib/errors.ts';
 import type { OpenedBackup } from '../take/open-backup.ts';
-import { type VerifiedBackup, verifyBackup } from '../take/verify-backup.ts';
+import { type PeekedBackup, type VerifiedBackup, verifyBackup } from '../take/verify-backup.ts';
+import type { UnpackedCopy } from '../packed/snapshot-source.ts';
+import { peekSnapshot, type SnapshotSummary } from '../snapshot/open-snapshot.ts';
 import { refuseNewer } from '../snapshot/refuse-newer.ts';
 import { withAddedMembers } from './added-members.ts';
 import { chooseBump } from './choose-bump.ts';
@@ -16,11 +18,9 @@ import {
   refuseSilent,
   restoredIds,
 } from './running-members.ts';
-import { refuseOccupied } from './member-folders.ts';
-import { localMembers, type PlannedMember } from './planned-member.ts';
+import type { PlannedMember } from './planned-member.ts';
 import { refuseLeftOut, refuseMixedUp, refuseSecond } from './refuse-unfit.ts';
 import { releaseOf } from './release-of.ts';
-import type { RestorePlan } from './restore-files.ts';
 
 export interface RestoreRequest {
   readonly snapshot: OpenedBackup;
@@ -41,23 +41,66 @@ export interface RestoreRequest {
   readonly findTool: (version: string | undefined) => Promise<Tool>;
 }
 
-/** A plan that passed all checks, and what it restores. */
-export interface SettledRestore extends VerifiedBackup {
+export interface RestorePlan {
+  readonly snapshot: string;
+  readonly copy?: UnpackedCopy;
+  /** Of the snapshot, when the plan was made. */
+  readonly sha256: string;
+  readonly members: readonly PlannedMember[];
+  /** Unique per restore, because the ids of cluster and members depend on it. */
+  readonly token: string;
+  readonly tool: Tool;
+  /** Added to the revision; everything below counts as compacted. */
+  readonly bump?: number;
+  /** The snapshot is a raw copy of a database. */
+  readonly isRaw?: true;
+}
+
+interface CheckedPlan {
   readonly plan: RestorePlan;
   /** Addresses of old and new members, with their answers. */
   readonly probed: readonly Probed[];
 }
 
-/**
- * Checks everything before the restore changes anything: backup, members, data directories, version of
- * the tool, and that the old cluster is stopped.
- */
+/** A plan that passed all checks, and what it restores. */
+export interface SettledRestore extends CheckedPlan, VerifiedBackup {}
+
+/** A plan that passed all checks but the verification of its backup. */
+export interface DraftedRestore extends CheckedPlan {
+  readonly verify: () => Promise<SettledRestore>;
+}
+
+/** Checks the backup, the members, the version of the tool, and that the old cluster is stopped. Changes nothing. */
 export async function settlePlan(request: RestoreRequest): Promise<SettledRestore> {
-  const { snapshot, members } = request;
-  refuseOccupied(localMembers({ members }));
-  const backup = await verifyBackup(snapshot, request);
+  const backup = await verifyBackup(request.snapshot, request);
+  return { ...backup, ...(await checkPlan(request, backup)) };
+}
+
+/** The same, but it leaves the verification for later, so that the restore tool can run meanwhile. */
+export async function draftPlan(request: RestoreRequest): Promise<DraftedRestore> {
+  const { snapshot } = request;
+  const verified = () => verifyBackup(snapshot, request);
+  try {
+    const summary = peekSnapshot(snapshot);
+    if (summary !== undefined) {
+      const checked = await checkPlan(request, { summary, manifest: snapshot.manifest });
+      return { ...checked, verify: async () => ({ ...(await verified()), ...checked }) };
+    }
+  } catch (error) {
+    // Damage explains any other error. A backup of Kubernetes is checked again, because it gets other advice.
+    if ((await verified()).summary.kubernetes === undefined) throw error;
+  }
+  const settled = await settlePlan(request);
+  return { ...settled, verify: async () => settled };
+}
+
+async function checkPlan(
+  request: RestoreRequest,
+  backup: PeekedBackup & { readonly summary: Pick<SnapshotSummary, 'kubernetes'> },
+): Promise<CheckedPlan> {
+  const { members } = request;
   const { summary, manifest } = backup;
-  const former = await withAddedMembers(backup, members);
+  const former = { ...summary, ...(await withAddedMembers(backup, members)) };
   if (!request.newAddresses) {
     refuseMixedUp(former, members);
     refuseLeftOut(former, members, manifest?.etcdVersion ?? summary.clusterVersion);
@@ -79,17 +122,18 @@ export async function settlePlan(request: RestoreRequest): Promise<SettledRestor
   const plan = {
     snapshot: summary.path,
     ...(summary.copy && { copy: summary.copy }),
+    sha256: summary.sha256,
     members,
     token,
     tool,
     ...(bump > 0 && { bump }),
     ...(summary.isRaw && { isRaw: true as const }),
   };
-  return { plan, summary, probed, ...(manifest && { manifest }) };
+  return { plan, probed };
 }
 
 function defaultBump(
-  summary: VerifiedBackup['summary'],
+  summary: PeekedBackup['summary'],
   tool: Tool,
   { yes }: RestoreRequest,
 ): number {

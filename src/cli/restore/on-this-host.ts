@@ -1,17 +1,23 @@
 import { backupPath } from '../../backup/packed/snapshot-source.ts';
 import { findTool } from '../../backup/restore/find-tool.ts';
-import { ownerOf } from '../../backup/restore/member-folders.ts';
 import {
   probeAll,
   refuseRunning,
   restoredIds,
   silentOf,
 } from '../../backup/restore/running-members.ts';
-import { readMembers } from '../../backup/restore/planned-member.ts';
-import { restoreFiles } from '../../backup/restore/restore-files.ts';
-import { settlePlan } from '../../backup/restore/settle-plan.ts';
+import { localMembers, readMembers } from '../../backup/restore/planned-member.ts';
+import {
+  draftPlan,
+  type RestoreRequest,
+  type SettledRestore,
+  settlePlan,
+} from '../../backup/restore/settle-plan.ts';
 import { openBackup } from '../../backup/take/open-backup.ts';
+import type { Announce } from '../../docker/engine.ts';
 import { printSteps } from '../../docker/setup/print-steps.ts';
+import { ownerOf, refuseOccupied } from '../../repair/restore/local-folders.ts';
+import { restoreLocal } from '../../repair/restore/restore-local.ts';
 import { readEndpoints } from '../access.ts';
 import { interruptSignal } from '../interrupt.ts';
 import { doneLines, planLines } from './plan-lines.ts';
@@ -31,7 +37,8 @@ export async function restoreOnThisHost(flags: RestoreFlags): Promise<void> {
   ).map(({ address }) => address);
   const announce = printSteps(process.stderr);
   await using snapshot = await openBackup(backupPath(flags.file));
-  const settled = await settlePlan({
+  refuseOccupied(localMembers({ members }));
+  const request: RestoreRequest = {
     snapshot,
     members,
     endpoints,
@@ -43,34 +50,47 @@ export async function restoreOnThisHost(flags: RestoreFlags): Promise<void> {
     skipHashCheck: flags['skip-hash-check'],
     findTool: (usual) =>
       findTool({ etcdutl: flags.etcdutl, etcd: flags.etcd, usual, bump, announce }),
-  });
-  const isSilent = silentOf(settled.probed).length > 0;
-  const shared = isSilent ? { ...flags, 'old-cluster-stopped': true } : flags;
-  print(planLines(settled, shared));
-  if (!flags.yes) {
-    print([
-      'This is only the plan. To restore, run:',
-      `  ${restoreCommand(settled.plan, shared)}`,
-      ...(settled.summary.kubernetes?.distribution
-        ? [
-            'To restore the whole Kubernetes cluster, use `--on FILE` or `--script` instead of `--member`.',
-          ]
-        : []),
-    ]);
-    return;
-  }
-  // Making an image can take minutes, in which the old cluster may have been started.
-  const own = restoredIds(settled.plan.members, settled.plan.token);
-  refuseRunning(await probeAll(settled.probed, own), {
-    oldClusterStopped: flags['old-cluster-stopped'],
-    kubernetes: settled.summary.kubernetes,
-  });
+  };
+  if (flags.yes) await restore(request, flags, announce);
+  else printPlan(await settlePlan(request), flags);
+}
+
+async function restore(
+  request: RestoreRequest,
+  flags: RestoreFlags,
+  announce: Announce,
+): Promise<void> {
+  const { plan, probed, verify } = await draftPlan(request);
   const signal = interruptSignal({
     doing: 'removing the incomplete restore',
     left: 'the next `drill restore` removes the incomplete one',
   });
-  await announce('restore', () =>
-    restoreFiles({ ...settled.plan, sha256: settled.summary.sha256 }, signal),
-  );
-  print(doneLines(settled, ownerOf));
+  const check = async (): Promise<SettledRestore> => {
+    const settled = await verify();
+    // Making an image can take minutes, in which the old cluster may have been started.
+    refuseRunning(await probeAll(probed, restoredIds(plan.members, plan.token)), {
+      oldClusterStopped: request.oldClusterStopped,
+      kubernetes: settled.summary.kubernetes,
+    });
+    return settled;
+  };
+  const settled = await announce('verify and restore', () => restoreLocal(plan, check, signal));
+  print([...planLines(settled, sharedFlags(settled, flags)), ...doneLines(settled, ownerOf)]);
 }
+
+function printPlan(settled: SettledRestore, flags: RestoreFlags): void {
+  const shared = sharedFlags(settled, flags);
+  print([
+    ...planLines(settled, shared),
+    'This is only the plan. To restore, run:',
+    `  ${restoreCommand(settled.plan, shared)}`,
+    ...(settled.summary.kubernetes?.distribution
+      ? [
+          'To restore the whole Kubernetes cluster, use `--on FILE` or `--script` instead of `--member`.',
+        ]
+      : []),
+  ]);
+}
+
+const sharedFlags = ({ probed }: SettledRestore, flags: RestoreFlags): RestoreFlags =>
+  silentOf(probed).length > 0 ? { ...flags, 'old-cluster-stopped': true } : flags;

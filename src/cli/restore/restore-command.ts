@@ -1,5 +1,5 @@
 import type { PlannedMember } from '../../backup/restore/planned-member.ts';
-import type { RestorePlan } from '../../backup/restore/restore-files.ts';
+import type { RestorePlan } from '../../backup/restore/settle-plan.ts';
 import { commandLine } from '../command-line.ts';
 import { type RestoreFlags, restoreFlags } from './restore-flags.ts';
 

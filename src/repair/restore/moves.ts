@@ -1,7 +1,7 @@
 import type { Folders } from '../data-folder.ts';
 import { refuse } from '../shell.ts';
 import { beforeMoving, type Store, storesOf, vacate, when } from '../stores.ts';
-import { type Plan, suffixes, tagOf } from './state.ts';
+import { type RestoreId, suffixes, tagOf } from './state.ts';
 
 // The only moves of a restore. They are shell code that decides by the folders alone, so a script may repeat them, and
 // `member-state.ts` reads the same folders.
@@ -14,9 +14,9 @@ interface Move {
   /** What takes its place. */
   readonly incoming: Slot;
   /** Succeeds if there is nothing left to move in a store. */
-  isDone(store: Store, plan: Plan): string;
+  isDone(store: Store, plan: RestoreId): string;
   /** Succeeds if the incoming folder may become the live one. */
-  hasSource(store: Store, plan: Plan): string;
+  hasSource(store: Store, plan: RestoreId): string;
   readonly ifMissing: string;
 }
 
@@ -39,11 +39,11 @@ export const moves = {
 } as const satisfies Record<string, Move>;
 
 /** Succeeds if the folder is whole, and this restore has made it. */
-export const isRestored = (store: Store, plan: Plan, suffix?: string): string =>
+export const isRestored = (store: Store, plan: RestoreId, suffix?: string): string =>
   `[ -e ${store.folder(suffix)}/${tagOf(plan)} ] && ${store.isWhole(store.folder(suffix))}`;
 
 /** Succeeds if etcd has data to start on after the move. */
-export const canMove = (move: Move, member: Folders, plan: Plan): string =>
+export const canMove = (move: Move, member: Folders, plan: RestoreId): string =>
   storesOf(member)
     .map((store) => {
       const isInPlace = `${move.isDone(store, plan)} && ${store.isWhole(store.folder())}`;
@@ -51,13 +51,13 @@ export const canMove = (move: Move, member: Folders, plan: Plan): string =>
     })
     .join(' && ');
 
-export const requireSource = (move: Move, member: Folders, plan: Plan): string[] => [
+export const requireSource = (move: Move, member: Folders, plan: RestoreId): string[] => [
   `${canMove(move, member, plan)} ||`,
   `  ${refuse(`${move.ifMissing} in ${member.dataFolder}.`)}`,
 ];
 
 /** Every store is emptied before one is filled, so that old and restored files are never live together. */
-export function moving(move: Move, member: Folders, plan: Plan): string[] {
+export function moving(move: Move, member: Folders, plan: RestoreId): string[] {
   const stores = storesOf(member);
   const [outgoing, incoming] = [suffixes(plan)[move.outgoing], suffixes(plan)[move.incoming]];
   const isOpen = (store: Store): string => `! { ${move.isDone(store, plan)}; }`;

@@ -1,17 +1,17 @@
 import { randomUUID } from 'node:crypto';
-import { initialCluster } from '../../backup/restore/planned-member.ts';
 import type { PeekedSnapshot } from '../../backup/snapshot/open-snapshot.ts';
 import { hashBytes } from '../../backup/snapshot/snapshot-file.ts';
-import { restoreArguments, restoreTool } from '../../etcd/restore-tool.ts';
+import { restoreTool } from '../../etcd/restore-tool.ts';
 import { quoted } from '../../lib/advice.ts';
-import { type Folders, hasSeparateLog, ownerOf } from '../data-folder.ts';
+import type { Folders } from '../data-folder.ts';
 import { type Host, toolWithinMs } from '../hosts/host.ts';
 import { type RepairLock, underLock } from '../lock.ts';
 import { refuse } from '../shell.ts';
 import { type Command, command } from '../step.ts';
-import { storesOf, when } from '../stores.ts';
-import { canMove, moves, moving, removingCopies, requireSource } from './moves.ts';
-import { isMarked, marking, type Plan, stateFolder, suffixes, tagOf, tokenOf } from './state.ts';
+import { when } from '../stores.ts';
+import { keeping, restoring, swapping } from './data-commands.ts';
+import { canMove, moves, removingCopies } from './moves.ts';
+import { isMarked, marking, type Plan, stateFolder, tokenOf } from './state.ts';
 
 export interface Staging {
   readonly plan: Plan;
@@ -37,20 +37,8 @@ export function staging(host: Host, { plan, summary, version, lock }: Staging): 
   const attempt = `${stateFolder(plan)}/attempt-${randomUUID().slice(0, 8)}`;
   const copy = `${member.dataFolder}/${attempt}/backup.db`;
   const { program } = restoreTool(version, {});
-  const restore = host.tool([
-    program,
-    ...restoreArguments({
-      snapshot: copy,
-      name: member.name,
-      peerUrls: plan.members.find(({ name }) => name === member.name)?.peerUrls ?? [],
-      cluster: initialCluster(plan.members),
-      token: tokenOf(plan),
-      dataDir: `${member.dataFolder}/${attempt}/data`,
-      walDir: undefined,
-      bump: plan.bump || undefined,
-      isRaw: summary.isRaw,
-    }),
-  ]);
+  const cluster = { ...plan, token: tokenOf(plan), isRaw: summary.isRaw, version };
+  const restore = restoring(host, cluster, copy, attempt);
   // The tool logs a page even if all is well.
   const quietly = `said=$({\n${restore.script}\n} 2>&1) || { echo "$said" >&2; exit 1; }`;
   const isNeeded = `! ${isMarked(plan, 'placed')} && ! { ${canMove(moves.place, member, plan)}; }`;
@@ -74,11 +62,7 @@ export function staging(host: Host, { plan, summary, version, lock }: Staging): 
 
 /** The command that moves the data of a stopped member aside, and its staged data into that place. */
 export const placing = (host: Host, plan: Plan, lock: RepairLock): Command =>
-  underLock(lock, host, [
-    ...requireSource(moves.place, host.member, plan),
-    ...moving(moves.place, host.member, plan),
-    ...marking(plan, 'placed'),
-  ]);
+  underLock(lock, host, [...swapping(host.member, plan), ...marking(plan, 'placed')]);
 
 const beginning = (member: Folders, plan: Plan, attempt: string): string[] => [
   'rm -rf restore-*/attempt-*',
@@ -102,25 +86,5 @@ function requireSame(summary: PeekedSnapshot, attempt: string): string[] {
   return [
     `${checksum} | grep -q ^${summary.sha256} ||`,
     `  ${refuse(`${summary.path} was replaced while drill used it. Copy it to a name that no job writes to.`)}`,
-  ];
-}
-
-/** A folder gets its tag only once its files are on the disk. */
-function keeping(member: Folders, plan: Plan, attempt: string): string[] {
-  const made = `${attempt}/data/member`;
-  const { staged } = suffixes(plan);
-  const folders = storesOf(member).map((store) => store.folder(staged));
-  const [log] = folders;
-  return [
-    `rm -rf ${folders.join(' ')} ${attempt}/backup.db`,
-    `chown -R ${ownerOf(member)} ${made}`,
-    ...(hasSeparateLog(member) ? [`mkdir -m 700 ${log}`, `mv ${made}/wal/* ${log}`] : []),
-    `mv -T ${made} member.${staged}`,
-    `sync -f ${folders.join(' ')}`,
-    `for folder in ${folders.join(' ')}; do`,
-    `  touch "$folder/${tagOf(plan)}"`,
-    `  chown ${ownerOf(member)} "$folder/${tagOf(plan)}"`,
-    'done',
-    `sync ${folders.join(' ')}`,
   ];
 }

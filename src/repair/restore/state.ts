@@ -27,6 +27,9 @@ export const planSchema = z.object({
 /** What every host must agree on. */
 export type Plan = z.infer<typeof planSchema>;
 
+/** All that the names of its folders depend on. */
+export type RestoreId = Pick<Plan, 'id'>;
+
 /**
  * An empty file for what no folder shows.
  *
@@ -42,7 +45,7 @@ export const stateFolder = ({ id }: Plan): string => `restore-${id}`;
 export const tokenOf = ({ id }: Plan): string => `drill-${id}`;
 
 /** The data that etcd does not use has one of these suffixes. */
-export const suffixes = ({ id }: Plan) => ({
+export const suffixes = ({ id }: RestoreId) => ({
   staged: `restored-${id}`,
   old: `before-${id}`,
   undone: `undone-${id}`,
@@ -51,7 +54,7 @@ export const suffixes = ({ id }: Plan) => ({
 /** A file with this name and the id of a restore is in each folder that the restore has made, and moves with it. */
 export const tagPrefix = 'restored-by-';
 
-export const tagOf = ({ id }: Plan): string => `${tagPrefix}${id}`;
+export const tagOf = ({ id }: RestoreId): string => `${tagPrefix}${id}`;
 
 /** Succeeds in a data folder that has the mark. */
 export const isMarked = (plan: Plan, mark: Mark): string => `[ -e ${stateFolder(plan)}/${mark} ]`;

@@ -9,7 +9,7 @@ import { openBackup } from '../../../src/backup/take/open-backup.ts';
 import { messageOf } from '../../../src/lib/errors.ts';
 import type { Tool } from '../../../src/backup/restore/find-tool.ts';
 import { readMembers } from '../../../src/backup/restore/planned-member.ts';
-import { settlePlan } from '../../../src/backup/restore/settle-plan.ts';
+import { draftPlan, settlePlan } from '../../../src/backup/restore/settle-plan.ts';
 import { openSnapshot } from '../../../src/backup/snapshot/open-snapshot.ts';
 import { goldenSnapshot, temporaryFolder, withPeers, written } from '../../fixtures/snapshots.ts';
 import { treeHash } from '../../fixtures/tree-hash.ts';
@@ -61,7 +61,7 @@ const members = [`m1=http://127.0.0.1:1=${join(host, 'new')}`];
 type Request = Omit<Parameters<typeof settlePlan>[0], 'snapshot'> & { snapshot: string };
 const plan = async ({ snapshot = path, ...over }: Partial<Request> = {}) => {
   await using backup = await openBackup(snapshot);
-  return await settlePlan({
+  const request = {
     snapshot: backup,
     members: readMembers(members),
     endpoints: [],
@@ -71,7 +71,8 @@ const plan = async ({ snapshot = path, ...over }: Partial<Request> = {}) => {
     yes: false,
     findTool: () => Promise.resolve(tool('3.7.3')),
     ...over,
-  });
+  };
+  return await (request.yes ? (await draftPlan(request)).verify() : settlePlan(request));
 };
 
 /** The error of a restore, after checking that it changed and created no files. */
@@ -172,6 +173,7 @@ describe('rejects', () => {
     // oxfmt-ignore
     written(folder.path, bytes);
     expect(await refusal(plan())).toMatch(message);
+    expect(await refusal(plan({ yes: true }))).toMatch(message);
     expect(await refusal(verifiedAt(path))).toMatch(message);
   });
 
@@ -254,7 +256,7 @@ describe('rejects a manifest', () => {
     // oxfmt-ignore
     written(folder.path, whole);
     written(folder.path, manifest(), 'backup.db.json');
-    for (const work of [plan, () => verifiedAt(path)]) {
+    for (const work of [plan, () => plan({ yes: true }), () => verifiedAt(path)]) {
       const said = await refusal(work());
       if (typeof message === 'string') expect(said).toBe(message);
       else expect(said).toMatch(message);
@@ -287,14 +289,6 @@ describe('rejects a plan with', () => {
     const same = readMembers([`default=http://localhost:2380=${join(host, 'new')}`]);
     expect(await refusal(plan({ members: same, token: 'etcd-cluster' }))).toBe(
       'The backed-up cluster has the token etcd-cluster, so a member with old data could join the restored one. Make a new plan without `--token`.',
-    );
-  });
-
-  test('a data directory that is not empty', async () => {
-    const dataDir = join(host, 'old');
-    const planned = readMembers([`m1=http://127.0.0.1:1=${dataDir}`]);
-    expect(await refusal(plan({ members: planned }))).toBe(
-      'The data directory /host/old of m1 is not empty (it has member), and a restore never overwrites files: stop its etcd and move them away (`mkdir /host/old.old && mv /host/old/* /host/old.old`), or name another.',
     );
   });
 

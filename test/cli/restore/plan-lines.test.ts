@@ -4,7 +4,7 @@ import { readToken } from '../../../src/cli/restore/read-token.ts';
 import { restoreCommand } from '../../../src/cli/restore/restore-command.ts';
 import type { Answer } from '../../../src/backup/restore/running-members.ts';
 import { readMembers } from '../../../src/backup/restore/planned-member.ts';
-import type { RestorePlan } from '../../../src/backup/restore/restore-files.ts';
+import type { RestorePlan } from '../../../src/backup/restore/settle-plan.ts';
 import { manifest, summary } from '../../fixtures/rehearsal.ts';
 
 beforeEach(() => {
@@ -15,6 +15,7 @@ beforeEach(() => {
 const members = readMembers(['m1=http://10.0.0.1:2380=/data/my etcd', 'm2=http://10.0.0.2:2380']);
 const plan: RestorePlan = {
   snapshot: "/backups/monday's.db",
+  sha256: summary.sha256,
   members,
   token: 'drill-token',
   tool: {

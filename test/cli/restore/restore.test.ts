@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
@@ -19,11 +19,12 @@ function hostWith(port: number, version = '3.7.3') {
   const script = `#!/bin/sh
 echo etcdutl version: ${version}
 for word; do case $word in --data-dir=*)
-  mkdir -p "\${word#*=}/member"; echo "$*" >"\${word#*=}/member/arguments"
+  made=\${word#*=}/member
+  mkdir -p "$made/snap" "$made/wal"; touch "$made/snap/db" "$made/wal/0.wal"; echo "$*" >"$made/arguments"
 esac; done`;
   writeFileSync(tool, script, { mode: 0o700 });
   const words = ['restore', file, '--member', `default=${peerUrl}=${dataDir}`, '--etcdutl', tool];
-  return { dataDir, restore: (...more: string[]) => drillHere([...words, ...more]) };
+  return { file, dataDir, restore: (...more: string[]) => drillHere([...words, ...more]) };
 }
 
 /** The arguments of the last command in a plan. */
@@ -68,6 +69,28 @@ test('needs no confirmation for a member that refuses connections', async () => 
   const { stdout } = await hostWith(await freePort()).restore();
   expect(commandOf(stdout)).toContain('--yes');
   expect(stdout).not.toContain('--old-cluster-stopped');
+});
+
+test('refuses a data directory that is not empty, even for a plan', async () => {
+  const { dataDir, restore } = hostWith(await freePort());
+  mkdirSync(join(dataDir, 'member'), { recursive: true });
+  expect(await restore()).toMatchObject({
+    exitCode: 3,
+    stderr: expect.stringContaining(
+      `The data directory ${dataDir} of default is not empty (it has member), and a restore never overwrites files: stop its etcd and move them away (\`mkdir ${dataDir}.old && mv ${dataDir}/* ${dataDir}.old\`), or name another.`,
+    ),
+  });
+});
+
+test('puts nothing in place if the tool accepts a damaged backup', async () => {
+  const { file, dataDir, restore } = hostWith(await freePort());
+  const bytes = readFileSync(file);
+  writeFileSync(file, bytes.fill(0, bytes.length - 32));
+  expect(await restore('--yes')).toMatchObject({
+    exitCode: 3,
+    stderr: expect.stringContaining('is damaged: its SHA-256 is'),
+  });
+  expect(existsSync(dataDir)).toBe(false);
 });
 
 const argumentsIn = (dataDir: string): string =>

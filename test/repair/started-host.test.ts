@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { reasonIn } from '../../../src/backup/restore/restore-members.ts';
+import { reasonIn } from '../../src/repair/hosts/started.ts';
 
 test.for([
   ['restoring snapshot\nError: expected sha256\n', 'expected sha256'],

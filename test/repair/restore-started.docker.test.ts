@@ -3,12 +3,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { restoreFiles, restoreMembers } from '../../../src/backup/restore/restore-members.ts';
-import type { Member } from '../../../src/cluster/member.ts';
-import { snapshot } from '../../../src/etcd/snapshot.ts';
-import type { Phase } from '../../../src/lib/phase.ts';
-import { openSnapshot } from '../../../src/backup/snapshot/open-snapshot.ts';
-import { type Pods, leftoversOf, startPods } from '../../fixtures/docker/pods.ts';
+import { restoreStopped, restoreMembers } from '../../src/repair/restore/restore-started.ts';
+import type { Member } from '../../src/cluster/member.ts';
+import { snapshot } from '../../src/etcd/snapshot.ts';
+import type { Phase } from '../../src/lib/phase.ts';
+import { openSnapshot } from '../../src/backup/snapshot/open-snapshot.ts';
+import { type Pods, leftoversOf, startPods } from '../fixtures/docker/pods.ts';
 
 let folder: string;
 beforeAll(() => {
@@ -86,11 +86,11 @@ describe('a cluster of three members', { timeout: 60_000 }, () => {
         files.must('find /data -type f | sort | xargs sha256sum | sha256sum; ls -A /data'),
       );
     const before = await hashOf();
-    await expect(restoreFiles(members, { snapshot: flipped })).rejects.toThrow(
-      /^`etcdutl snapshot restore` of etcd \S+ refused \S+flipped.db for m\d \(exit code 1\): expected sha256 \[.*\], got \[.*\]\. The member's files are as they were; restore another snapshot\.$/,
+    await expect(restoreStopped(members, { snapshot: flipped })).rejects.toThrow(
+      /^`etcdutl snapshot restore` of etcd \S+ refused \S+flipped.db for m\d \(exit code 1\): expected sha256 \[.*\], got \[.*\]\. Restore another snapshot\.$/,
     );
     expect(await hashOf()).toEqual(before);
-    await expect(restoreFiles(members, { snapshot: join(folder, 'none.db') })).rejects.toThrow(
+    await expect(restoreStopped(members, { snapshot: join(folder, 'none.db') })).rejects.toThrow(
       /Cannot read \S+none\.db: ENOENT.*Check the path and its permissions\./,
     );
     expect(await hashOf()).toEqual(before);
@@ -102,7 +102,7 @@ describe('a cluster of three members', { timeout: 60_000 }, () => {
   });
 
   test('is not restored while a member is running', async () => {
-    await expect(restoreFiles(pods.cluster.members, { snapshot: path })).rejects.toThrow(
+    await expect(restoreStopped(pods.cluster.members, { snapshot: path })).rejects.toThrow(
       'm1 is running, and its files can only be replaced while it is not: stop it first.',
     );
   });
@@ -110,7 +110,7 @@ describe('a cluster of three members', { timeout: 60_000 }, () => {
   test('can be created from a snapshot without a first start', async () => {
     await using copy = await startPods(
       { members: 1 },
-      { name: 'filled', fill: (members) => restoreFiles(members, { snapshot: path }) },
+      { name: 'filled', fill: (members) => restoreStopped(members, { snapshot: path }) },
     );
     expect(await valueAt(copy.cluster.member('m1'))).toBe('saved');
   });
@@ -143,7 +143,7 @@ test('learners become voters in the restored cluster', async () => {
   await cluster.converges({ within: '10s' });
 }, 90_000);
 
-test('restores etcd 3.3 with its etcdctl, and the WAL to a separate disk', async () => {
+test('restores etcd 3.3 with its etcdctl, the WAL to a separate disk, and on a full disk', async () => {
   const disk = 300 * 1024 * 1024;
   await using pods = await startPods(
     { members: 1, disks: { data: disk, wal: disk } },
@@ -155,5 +155,14 @@ test('restores etcd 3.3 with its etcdctl, and the WAL to a separate disk', async
   await put(member, 'later');
   await restoreMembers(pods.cluster, { snapshot: path }, recorded().phase);
   expect(await valueAt(member)).toBe('saved');
-  expect(await member.files((files) => files.must('ls -A /wal/etcd'))).toContain('.wal');
-}, 90_000);
+  const left = await member.files((files) =>
+    files.must('ls -dA /data/etcd/* /wal/etcd* /wal/etcd/*'),
+  );
+  expect(left).toMatch(/^\/data\/etcd\/member\n\/wal\/etcd\n(\/wal\/etcd\/\S+\.(wal|tmp)\n)+$/);
+
+  // The disk is full of old data, which has to go first.
+  await member.kill();
+  await member.files((files) => files.run('cat /dev/zero >/data/etcd/member/old', 60_000));
+  await restoreMembers(pods.cluster, { snapshot: path }, recorded().phase);
+  expect(await valueAt(member)).toBe('saved');
+}, 120_000);

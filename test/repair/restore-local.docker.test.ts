@@ -2,15 +2,16 @@ import { execFileSync } from 'node:child_process';
 import { chownSync, mkdirSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { exitCode } from '../../../src/lib/errors.ts';
-import { openAdmin } from '../../../src/etcd/admin.ts';
-import { openClient } from '../../../src/etcd/client.ts';
-import { findTool, type Tool } from '../../../src/backup/restore/find-tool.ts';
-import { readMembers } from '../../../src/backup/restore/planned-member.ts';
-import { verifyRestore } from '../../../src/backup/restore/verify-restore.ts';
-import { restoreFiles, type RestorePlan } from '../../../src/backup/restore/restore-files.ts';
-import { startSingleEtcd } from '../../fixtures/docker/single-etcd.ts';
-import { goldenSnapshot, temporaryFolder, written } from '../../fixtures/snapshots.ts';
+import { exitCode } from '../../src/lib/errors.ts';
+import { openAdmin } from '../../src/etcd/admin.ts';
+import { openClient } from '../../src/etcd/client.ts';
+import { findTool, type Tool } from '../../src/backup/restore/find-tool.ts';
+import { readMembers } from '../../src/backup/restore/planned-member.ts';
+import { verifyRestore } from '../../src/backup/restore/verify-restore.ts';
+import type { RestorePlan } from '../../src/backup/restore/settle-plan.ts';
+import { restoreLocal } from '../../src/repair/restore/restore-local.ts';
+import { startSingleEtcd } from '../fixtures/docker/single-etcd.ts';
+import { goldenSnapshot, temporaryFolder, written } from '../fixtures/snapshots.ts';
 
 const folder = temporaryFolder();
 const snapshot = written(folder.path, goldenSnapshot('3.7.3'));
@@ -25,17 +26,21 @@ afterAll(() => folder[Symbol.dispose]());
 
 const planOf = (dataDir: string, bump?: number): RestorePlan => ({
   snapshot,
+  sha256: goldenSnapshot('3.7.3').subarray(-32).toString('hex'),
   members: readMembers([`m1=http://127.0.0.1:1=${dataDir}`]),
   token: 'drill-test',
   tool,
   ...(bump !== undefined && { bump }),
 });
 
+const restore = (plan: RestorePlan) =>
+  restoreLocal(plan, async () => undefined, new AbortController().signal);
+
 test.each([undefined, 1000])(
   'serves exactly the restored keys, with a revision bump of %s',
   async (bump) => {
     const dataDir = join(folder.path, `m1-${bump ?? 0}`);
-    await restoreFiles(planOf(dataDir, bump));
+    await restore(planOf(dataDir, bump));
     expect(readdirSync(dataDir)).toEqual(['member']);
     expect(statSync(dataDir).mode & 0o777).toBe(0o700);
     await using etcd = await startSingleEtcd({
@@ -84,7 +89,7 @@ test.skipIf(process.geteuid?.() !== 0)(
     writeFileSync(theirs, goldenSnapshot('3.7.3'), { mode: 0o600 });
     for (const path of [dataDir, theirs]) chownSync(path, 1234, 1234);
     const members = readMembers([`m 1=http://127.0.0.1:1=${dataDir}`]);
-    await restoreFiles({ ...planOf(dataDir), snapshot: theirs, members });
+    await restore({ ...planOf(dataDir), snapshot: theirs, members });
     expect(statSync(join(dataDir, 'member/snap/db')).uid).toBe(1234);
   },
   60_000,
@@ -100,7 +105,7 @@ describe('a separate WAL directory', () => {
     const dataDir = join(folder.path, 'data-apart');
     const walDir = join(folder.path, 'wal-apart');
     mkdirSync(join(walDir, 'lost+found'), { recursive: true });
-    await restoreFiles(planApart(dataDir, walDir));
+    await restore(planApart(dataDir, walDir));
     expect(readdirSync(join(dataDir, 'member'))).toEqual(['.gitignore', 'snap']);
     expect(readdirSync(walDir)).toEqual([
       '.gitignore',
@@ -117,7 +122,7 @@ describe('a separate WAL directory', () => {
     expect(await verifyRestore(snapshot, [client], {})).toMatchObject({ keys: 191, revision: 10 });
     expect(readdirSync(join(dataDir, 'member'))).toEqual(['.gitignore', 'snap']);
 
-    await expect(restoreFiles(planApart(join(folder.path, 'next'), walDir))).rejects.toThrow(
+    await expect(restore(planApart(join(folder.path, 'next'), walDir))).rejects.toThrow(
       /^The WAL directory \S+wal-apart of m1 is not empty \(it has \S+\), and a restore never overwrites files: stop its etcd and move them away/,
     );
     expect(readdirSync(folder.path)).not.toContain('next');
@@ -126,7 +131,7 @@ describe('a separate WAL directory', () => {
   test('stays unchanged if the tool rejects the snapshot', async () => {
     const refused = written(folder.path, goldenSnapshot('3.7.3').subarray(0, -32), 'raw.db');
     const places = [join(folder.path, 'data-refused'), join(folder.path, 'wal-refused')] as const;
-    await expect(restoreFiles({ ...planApart(...places), snapshot: refused })).rejects.toThrow(
+    await expect(restore({ ...planApart(...places), snapshot: refused })).rejects.toThrow(
       'snapshot missing hash',
     );
     expect(readdirSync(folder.path).filter((name) => name.endsWith('-refused'))).toEqual([]);
@@ -137,7 +142,7 @@ describe('a failed restore leaves every directory unchanged', () => {
   test('if the tool rejects the snapshot', async () => {
     const refused = written(folder.path, goldenSnapshot('3.7.3').subarray(0, -32), 'raw.db');
     const dataDir = join(folder.path, 'refused');
-    await expect(restoreFiles({ ...planOf(dataDir), snapshot: refused })).rejects.toThrow(
+    await expect(restore({ ...planOf(dataDir), snapshot: refused })).rejects.toThrow(
       /^`etcdutl snapshot restore` of etcd 3\.7\.5 failed for m1 \(status 1\): Error: snapshot missing hash but --skip-hash-check=false\. Nothing was put in place\.$/,
     );
     expect(readdirSync(folder.path)).not.toContain('refused');
@@ -148,7 +153,7 @@ describe('a failed restore leaves every directory unchanged', () => {
     mkdirSync(dataDir);
     execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=32k', 'tmpfs', dataDir]);
     try {
-      await expect(restoreFiles(planOf(dataDir))).rejects.toThrow(/no space left on device/);
+      await expect(restore(planOf(dataDir))).rejects.toThrow(/no space left on device/);
       expect(readdirSync(dataDir)).toEqual([]);
     } finally {
       execFileSync('umount', [dataDir]);

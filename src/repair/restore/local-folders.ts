@@ -1,18 +1,23 @@
-import { randomUUID } from 'node:crypto';
-import { existsSync, readdirSync, type Stats, statSync } from 'node:fs';
-import { chmod, lchown, open, readdir, rename, rm, rmdir, writeFile } from 'node:fs/promises';
+import { existsSync, readdirSync, statSync } from 'node:fs';
+import { chown, readdir, rm, rmdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import type { LocalMember } from '../../backup/restore/planned-member.ts';
 import { quoted } from '../../lib/advice.ts';
 import { DrillError, explained } from '../../lib/errors.ts';
 import { makeFolder, privateFolder } from '../../lib/private-folder.ts';
 import { tryLock } from '../../lib/try-lock.ts';
-import type { LocalMember } from './planned-member.ts';
+import { isRoot } from '../hosts/this-machine.ts';
+import { type RestoreId, suffixes } from './state.ts';
 
-/** Subfolder for the files until those of all members are complete. */
-const unfinished = '.drill-restoring';
+/** Subfolder for the lock, and for what the tool writes. */
+export const unfinished = '.drill-restoring';
 const lockFile = 'lock';
+/** Always the same, so that a restore knows what a killed one has left. */
+export const byHand: RestoreId = { id: 'by-hand' };
+const staged = `member.${suffixes(byHand).staged}`;
+const aside = `member.${suffixes(byHand).old}`;
 /** Entries that may be in an empty data directory. */
-const harmless = new Set([unfinished, 'lost+found', '.gitignore']);
+const harmless = new Set([unfinished, staged, aside, 'lost+found', '.gitignore']);
 
 interface Folder {
   readonly owner: string;
@@ -45,26 +50,17 @@ function moveAway(path: string, entries: readonly string[]): string {
 }
 
 /**
- * Creates and locks the folders, lets `fill` write to the path `staging` below each, and then moves all
- * files into place. They belong to the owner of the folder, or of the one above if it is new. If anything fails
- * before the move, the folders stay as they were.
+ * Creates and locks the folders, which must be empty. A new one belongs to the owner of the one above. Disposal removes all
+ * that was not put in place, so that the folders of a failed restore are as they were.
  */
-export async function fillFolders(
-  members: readonly LocalMember[],
-  fill: (staging: string) => Promise<void>,
-): Promise<void> {
-  const folders = members.flatMap(foldersOf);
-  // The tool of a killed restore may still be writing to its own.
-  const staging = join(unfinished, randomUUID());
+export async function claimFolders(members: readonly LocalMember[]): Promise<AsyncDisposable> {
   await using cleanup = new AsyncDisposableStack();
-  for (const folder of folders) {
+  for (const folder of members.flatMap(foldersOf)) {
     await inFolder(folder, (path) => makeOwned(path, cleanup));
     await inFolder(folder, () => lockFolder(folder, cleanup));
   }
   refuseOccupied(members);
-  await fill(staging);
-  for (const folder of folders) refuseStarted(folder);
-  for (const folder of folders) await inFolder(folder, () => putInPlace(folder, staging));
+  return cleanup.move();
 }
 
 /** New parents get the usual mode, because the user of etcd has to pass through them. */
@@ -72,7 +68,8 @@ async function makeOwned(path: string, cleanup: AsyncDisposableStack, mode = 0o7
   if (existsSync(path)) return;
   await makeOwned(dirname(path), cleanup, 0o755);
   cleanup.defer(() => removeIfEmpty(path));
-  if (makeFolder(path, mode)) await giveTo(statSync(dirname(path)), path);
+  const { uid, gid } = statSync(dirname(path));
+  if (makeFolder(path, mode) && isRoot()) await chown(path, uid, gid);
 }
 
 async function removeIfEmpty(path: string): Promise<void> {
@@ -91,6 +88,9 @@ async function lockFolder(
       `Another restore is writing to the ${what} ${path} of ${owner}. Wait until it has ended, or stop it and run the command again.`,
     );
   cleanup.defer(() => removePatiently(subfolder));
+  cleanup.defer(() => removePatiently(join(path, staged)));
+  cleanup.defer(() => removeIfEmpty(join(path, aside)));
+  await removePatiently(join(path, staged));
   for (const entry of await readdir(subfolder))
     if (entry !== lockFile && entry !== '.gitignore') await removePatiently(join(subfolder, entry));
 }
@@ -99,16 +99,17 @@ async function lockFolder(
 const removePatiently = (path: string): Promise<void> =>
   rm(path, { recursive: true, force: true, maxRetries: 5 });
 
-function refuseStarted(folder: Folder): void {
-  const { owner, what, path } = folder;
-  const found = filesIn(folder);
-  if (found.length > 0)
-    throw new DrillError(
-      `Files appeared in the ${what} ${path} of ${owner} during the restore: its etcd was probably started, and serves no keys. Nothing was put in place. Stop it so that it stays down, move the files away (\`${moveAway(path, found)}\`), and run the command again.`,
-    );
+/** Throws a `DrillError` if a claimed folder is not empty any more. */
+export function refuseStarted(members: readonly LocalMember[]): void {
+  for (const { owner, what, path } of members.flatMap(foldersOf)) {
+    const found = filesIn({ owner, what, path });
+    if (found.length > 0)
+      throw new DrillError(
+        `Files appeared in the ${what} ${path} of ${owner} during the restore: its etcd was probably started, and serves no keys. Nothing was put in place. Stop it so that it stays down, move the files away (\`${moveAway(path, found)}\`), and run the command again.`,
+      );
+  }
 }
 
-/** The log comes first: etcd takes a data directory without a log for a new member. */
 function foldersOf({ name: owner, walDir, dataDir }: LocalMember): Folder[] {
   const log = { owner, what: 'WAL directory', path: walDir ?? '' } as const;
   const data = { owner, what: 'data directory', path: dataDir } as const;
@@ -137,8 +138,6 @@ const entriesOf = ({ owner, what, path }: Folder): string[] =>
 
 export const ownerOf = (path: string): number => statSync(path).uid;
 
-const isRoot = (): boolean => process.geteuid?.() === 0;
-
 /** etcd could not read the files of another user. */
 function refuseForeign({ owner, what, path }: Folder): void {
   const user = process.geteuid?.();
@@ -147,23 +146,4 @@ function refuseForeign({ owner, what, path }: Folder): void {
   throw new DrillError(
     `The ${what} ${path} of ${owner} belongs to user ${folder.uid}, and only root can create files for another user: run the command as root, or as that user.`,
   );
-}
-
-/** Changes the owner of a folder and of all that it contains. */
-async function giveTo({ uid, gid }: Stats, path: string): Promise<void> {
-  if (!isRoot()) return;
-  for (const entry of await readdir(path, { recursive: true }))
-    await lchown(join(path, entry), uid, gid);
-  await lchown(path, uid, gid);
-}
-
-async function putInPlace({ what, path }: Folder, staging: string): Promise<void> {
-  const source = join(path, staging);
-  // Beside `member`, the file would survive `rm -r DATA-DIR/*`, and kubeadm would then find the folder not empty.
-  await writeFile(join(source, what === 'data directory' ? 'member' : '', '.gitignore'), '*\n');
-  await giveTo(statSync(path), source);
-  for (const entry of await readdir(source)) await rename(join(source, entry), join(path, entry));
-  await chmod(path, 0o700);
-  await using handle = await open(path);
-  await handle.sync();
 }

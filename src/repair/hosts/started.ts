@@ -1,0 +1,63 @@
+import { contentPath, type SnapshotSource } from '../../backup/packed/snapshot-source.ts';
+import type { Member } from '../../cluster/member.ts';
+import type { Session } from '../../cluster/session.ts';
+import { restoreTool } from '../../etcd/restore-tool.ts';
+import { DrillError } from '../../lib/errors.ts';
+import { outputOf } from '../shell.ts';
+import { type NearHost, withoutShell } from './data-host.ts';
+
+/** The restore tool rejected the snapshot. */
+export class SnapshotRefused extends DrillError {}
+
+const fileName = 'drill-snapshot.db';
+/** Higher exit codes are 128 plus the signal that killed the program. */
+const killed = 128;
+const toolWithinMs = 10 * 60_000;
+
+/** A member that drill started, for as long as the shell with its `files` is open. */
+export function startedHost(member: Member, files: Session, backup: SnapshotSource): NearHost {
+  const { name, walDisk } = member;
+  const dataFolder = '/data/etcd';
+  const logFolder = walDisk ? '/wal/etcd' : `${dataFolder}/member/wal`;
+  return {
+    member: { name, dataFolder, logFolder, owner: '0:0' },
+    files: {
+      run: async ({ script, withinMs }) =>
+        outputOf(name, await files.run(`set -e; ${script}`, withinMs)),
+      print: ({ script }) => script,
+    },
+    backupPath: `/${fileName}`,
+    tool: (words) => withoutShell(words, () => runTool(member, words, backup)),
+  };
+}
+
+async function runTool(
+  member: Member,
+  command: readonly [string, ...string[]],
+  backup: SnapshotSource,
+): Promise<string> {
+  const { name, image } = member;
+  const { status, output } = await member.tool({
+    command,
+    environment: restoreTool(image.version, {}).environment,
+    file: { path: contentPath(backup), name: fileName },
+    deadlineMs: toolWithinMs,
+  });
+  if (status === 0) return output;
+  const tool = `\`${command.slice(0, 3).join(' ')}\` of etcd ${image.version}`;
+  if (status > killed)
+    throw new DrillError(
+      `${tool} for ${name} was killed by signal ${status - killed}. Did the host run out of memory? Restore again.`,
+    );
+  throw new SnapshotRefused(
+    `${tool} refused ${backup.path} for ${name} (exit code ${status}): ${reasonIn(output)}. Restore another snapshot.`,
+  );
+}
+
+/** The error of the tool, without its log lines and its stack. Exported for its test. */
+export function reasonIn(output: string): string {
+  const lines = output.trim().split('\n');
+  const error =
+    lines.find((line) => /^(?:Error|panic|fatal error): /.test(line)) ?? lines.at(-1) ?? '';
+  return error.replace(/^Error: /, '').trim() || 'it printed nothing';
+}
