@@ -7,7 +7,7 @@ import { asJson, journalSchema } from '../record/journal/events.ts';
 import { emptyHistory } from '../record/journal/read.ts';
 import { eventsOf, recordedRun } from '../record/journal/recorded-run.ts';
 import { performSteps } from '../repair/perform.ts';
-import { NothingChanged, type Step, type StepResult } from '../repair/step.ts';
+import { CannotGoOn, type Step, type StepResult } from '../repair/step.ts';
 import { createReporters, defaultReporters, reportFiles } from '../report/formats/create.ts';
 import type { Screen } from '../report/formats/reporter.ts';
 import { outcomeOf, type TimelineEnd } from '../run/outcome.ts';
@@ -123,8 +123,8 @@ export async function performRepair(repair: Repair, output: string): Promise<Per
   await reporter.onEnd?.(recordedRun(events, emptyHistory), folder);
   for (const reason of outcome.reasons) warnings.write(`drill: ${reason}\n`);
   const hasBegun = repair.steps.slice(0, -left).some(({ id }) => id === 'lock');
-  const isWithdrawn = end.kind === 'failed' && end.error instanceof NothingChanged;
-  if (hasBegun && !isWithdrawn) warnings.write(`${repair.ifUnfinished}\n`);
+  const isFinal = end.kind === 'failed' && end.error instanceof CannotGoOn;
+  if (hasBegun && !isFinal) warnings.write(`${repair.ifUnfinished}\n`);
   say(`Report: ${fromHere(join(folder, reportFiles.html))}`);
   return { exitCode: outcome.exitCode, isComplete: left === 0, tookMs, outageMs };
 }

@@ -18,8 +18,12 @@ export function startChecksOf({ member, files, checks }: Host): Command[] {
   return [...checks, command(files, [...checkFolders(member), ...lines])];
 }
 
-/** Fails unless new data of this size, and a new log, fit beside the old data. `reused` is a pattern of files that count as free. */
-export function spaceCheckOf({ member, files }: Host, sizeBytes: number, reused?: string): Command {
+/** Fails unless new data of this size, and a new log, fit beside the old data. `reused` are patterns of files that count as free. */
+export function spaceCheckOf(
+  { member, files }: Host,
+  sizeBytes: number,
+  reused: readonly string[] = [],
+): Command {
   const needed = Math.ceil(sizeBytes / 2 ** 20) + logMebibytes;
   return command(files, [
     ...requireSpace(member.dataFolder, needed, reused),
@@ -27,9 +31,11 @@ export function spaceCheckOf({ member, files }: Host, sizeBytes: number, reused?
   ]);
 }
 
-const requireSpace = (folder: string, mebibytes: number, reused?: string): string[] => [
+const requireSpace = (folder: string, mebibytes: number, reused: readonly string[]): string[] => [
   `folder=${quoted(folder)}`,
-  reused ? `left=$(du -cks "$folder"/${reused} 2>/dev/null | awk 'END { print $1 }')` : 'left=0',
+  reused.length > 0
+    ? `left=$(du -cks ${reused.map((pattern) => `"$folder"/${pattern}`).join(' ')} 2>/dev/null | awk 'END { print $1 }')`
+    : 'left=0',
   'while [ ! -d "$folder" ]; do folder=$(dirname "$folder"); done',
   `free=$(df -Pk "$folder" | awk -v left="$left" 'END { printf "%d", ($4 + left) / 1024 }')`,
   `[ "$free" -ge ${mebibytes} ] ||`,

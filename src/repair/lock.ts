@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { hostname } from 'node:os';
 import { PassThrough } from 'node:stream';
+import pRetry from 'p-retry';
 import pTimeout from 'p-timeout';
 import { holdRepairLease, type RepairedMembers } from '../cluster/external/repair-lease.ts';
 import { quoted } from '../lib/advice.ts';
@@ -47,7 +48,10 @@ interface Locked extends RepairedMembers {
 
 export const lockStep = (lock: RepairLock, { hosts, ...members }: Locked): Step => ({
   id: 'lock',
-  title: 'Lock the cluster against other repairs and drills',
+  title: 'Lock the cluster',
+  notes: [
+    'A script keeps out other repairs, but no drills. If one takes over during a long step, the script ends.',
+  ],
   commands: hosts.map(({ host, guard }) => [renewed(lock, host, taking(lock, host, guard))]),
   client: {
     perform: async () => void lock.held.use(await holdRepairLease(members, lock.mayBreak)),
@@ -113,19 +117,35 @@ const renewed = (lock: RepairLock, host: Host, take: Command): Command => ({
   },
 });
 
-/** A shell on the host touches the lock for each line that it gets, and removes it when drill ends in any way. */
-function keepAlive({ file, held }: RepairLock, { member, files }: Host): void {
-  const path = quoted(`${member.dataFolder}/${file}`);
-  const beats = new PassThrough();
-  const timer = setInterval(() => beats.write('\n'), renewMs);
-  const lines = [`while read -r beat; do touch -c ${path} || true; done`, `rm -f ${path}`];
-  // If this shell breaks, the lock lapses or is gone, and the next command says so.
-  const ended = Promise.allSettled([
-    runCommand(command(files, lines, { input: beats, withinMs: Infinity })),
-  ]);
+/** Renews the lock over a connection of its own, and opens another one if that breaks. */
+function keepAlive({ file, held }: RepairLock, host: Host): void {
+  let beats = new PassThrough();
+  const timer = setInterval(() => beats.write('alive\n'), renewMs);
+  let isReleased = false;
+  const connect = async (): Promise<void> => {
+    if (isReleased) return;
+    beats = new PassThrough();
+    await runCommand(renewing(file, host, beats));
+    if (!isReleased) throw new Error('The connection has ended');
+  };
+  // Without one, each command renews the lock, and fails if another repair has taken it meanwhile.
+  const ended = Promise.allSettled([pRetry(connect, { retries: 5, factor: 1 })]);
   held.defer(async () => {
     clearInterval(timer);
-    beats.end();
+    isReleased = true;
+    beats.end('release\n');
     await pTimeout(ended, { milliseconds: releasesWithinMs, message: false });
   });
+}
+
+/** If its input ends without the last line, drill has died or lost the connection, and the lock lapses at once. */
+function renewing(file: string, { member, files }: Host, beats: PassThrough): Command {
+  const path = quoted(`${member.dataFolder}/${file}`);
+  const lines = [
+    'while read -r beat; do',
+    `  if [ "$beat" = release ]; then rm -f ${path}; else touch -c ${path} || true; fi`,
+    'done',
+    `touch -c -t 200001010000 ${path}`,
+  ];
+  return command(files, lines, { input: beats, withinMs: Infinity });
 }

@@ -52,8 +52,8 @@ export interface StepResult {
   readonly verdict?: Verdict;
 }
 
-/** A repair has failed, and has left nothing to go on with or to undo. */
-export class NothingChanged extends DrillError {}
+/** A repair has failed before it stopped anything, and the same command would fail again. The message says what to do. */
+export class CannotGoOn extends DrillError {}
 
 export const command = (
   shell: Shell,

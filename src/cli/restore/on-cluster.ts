@@ -5,7 +5,6 @@ import { peekSnapshot } from '../../backup/snapshot/open-snapshot.ts';
 import { backupsIfAny } from '../../backup/take/backup-folder.ts';
 import { openBackup } from '../../backup/take/open-backup.ts';
 import { type VerifiedBackup, verifyBackup } from '../../backup/take/verify-backup.ts';
-import { quoted } from '../../lib/advice.ts';
 import { formatDuration } from '../../lib/duration.ts';
 import { DrillError } from '../../lib/errors.ts';
 import { amount } from '../../lib/format.ts';
@@ -23,23 +22,18 @@ import {
 } from '../../repair/restore/progress.ts';
 import { restoreSteps } from '../../repair/restore/restore-steps.ts';
 import type { Restore } from '../../repair/restore/shared-steps.ts';
-import { type Plan, suffixes } from '../../repair/restore/state.ts';
+import type { Plan } from '../../repair/restore/state.ts';
 import { requireReach, type Survey } from '../../repair/restore/survey.ts';
 import { ageText } from '../backup/backup-lines.ts';
 import { commandLine } from '../command-line.ts';
 import { performRepair, type Prepared, preparing } from '../repair.ts';
-import { print, program, say, screen, warnings } from '../screen.ts';
+import { print, say, screen, warnings } from '../screen.ts';
+import { oldDataLines } from './old-data-lines.ts';
 import { accessOf, openCluster } from './open-cluster.ts';
 import { readBump } from './read-bump.ts';
 import { type RestoreFlags, restoreFlags } from './restore-flags.ts';
 import { restoreScript, scriptWithoutHosts } from './scripts.ts';
-import {
-  asideText,
-  contentWarnings,
-  planWarnings,
-  shortPlan,
-  warningsAbout,
-} from './short-plan.ts';
+import { contentWarnings, planWarnings, shortPlan, warningsAbout } from './short-plan.ts';
 import { goOnCommand, undoCommand, waysOut } from './ways-out.ts';
 
 /** `restore` without `--member`: restores the whole cluster, or prints the plan or the script. */
@@ -216,17 +210,4 @@ async function perform(
       `  ${undoCommand(flags, plan, false)}`,
     );
   return exitCode;
-}
-
-/** Clients may have written until the members stopped, which is after any backup. */
-function oldDataLines({ plan, survey }: Restore): string[] {
-  const { old } = suffixes(plan);
-  const sites = survey.sites.filter(({ name }) => plan.old.withData.includes(name));
-  if (sites.length === 0) return [];
-  const copies = sites.map(({ name }) => quoted(`${name}/member.${old}`)).join(' ');
-  return [
-    asideText('old', sites, old),
-    'Writes that came after the last backup, including those during this restore, are only there. To save them, copy these folders to this machine, and run:',
-    `  ${program()} rescue ${copies} --to rescued`,
-  ];
 }

@@ -27,8 +27,8 @@ export const goOnCommand = (flags: GivenFlags, { backup }: Plan): string =>
 
 export const waysOut = (flags: GivenFlags, plan: Plan, canGoOn: boolean): string[] => [
   ...(canGoOn ? ['To go on with it:', `  ${goOnCommand(flags, plan)}`] : []),
-  'To bring back the data from before it:',
-  `  ${undoCommand(flags, plan)}`,
+  'To undo it, which drops every write since, first read the plan:',
+  `  ${undoCommand(flags, plan, false)}`,
   'To leave it, and begin a new restore:',
   `  ${commandLine('restore', restoreFlags, { ...flags, abandon: true })}`,
 ];

@@ -15,7 +15,8 @@ import type { Site } from './survey.ts';
 /** The commands that fail if a restore on this host would. They change nothing. */
 export function checksOf(site: Site, { sizeBytes }: PeekedSnapshot, unfinished?: Plan): Command[] {
   // The copy of the backup, and the database that is made from it. What a killed restore has left is removed first.
-  const space = spaceCheckOf(site.host, 2 * sizeBytes, 'restore-*/attempt-*');
+  const left = ['restore-*/attempt-*', ...(unfinished ? [] : ['member.restored-*'])];
+  const space = spaceCheckOf(site.host, 2 * sizeBytes, left);
   const isStaged = unfinished !== undefined && stateOf(site, unfinished).hasRestoredData;
   return [...startChecksOf(site.host), ...(isStaged ? [] : [space])];
 }

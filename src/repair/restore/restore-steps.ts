@@ -4,7 +4,7 @@ import { DrillError, exitCode } from '../../lib/errors.ts';
 import { nameList } from '../../lib/listed.ts';
 import { releasing, underLock } from '../lock.ts';
 import { refuse } from '../shell.ts';
-import type { Step } from '../step.ts';
+import { CannotGoOn, type Step } from '../step.ts';
 import { requireLiveData } from '../stores.ts';
 import { compareSteps } from './compare-step.ts';
 import { hasMark, stateOf } from './member-state.ts';
@@ -71,7 +71,7 @@ function requireOpen(site: Site, plan: Plan): string[] {
 function refuseOvertaken({ plan }: Restore, answers: readonly Answer[]): void {
   const reached = Math.max(0, ...answers.map(({ status }) => status.revision));
   if (plan.bump > 0 && reached >= plan.revision)
-    throw new DrillError(
+    throw new CannotGoOn(
       `The cluster is at revision ${reached}, but the restored one would start at ${plan.revision}, so clients that watch would miss changes. Nothing has stopped. Run the command again with \`--abandon\`, and without \`--bump-revision\`.`,
     );
 }

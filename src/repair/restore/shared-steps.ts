@@ -67,7 +67,7 @@ export function lockHosts(
     'latest=$(ls -t restore-*/plan.json 2>/dev/null | while read -r plan; do [ -e "${plan%/*}/undone" ] || echo "${plan%/*}"; done | head -n 1)',
     `case $latest in '' | ${[...new Set(known)].join(' | ')}) ;; *)`,
     `  [ ! -e ${stateFolder(plan)} ] && [ -e "$latest/finished" ] && [ ! -e "$latest/undoing" ] ||`,
-    `    ${refuse('Another restore has begun since this was planned. See what it has done, and plan again.')}`,
+    `    ${refuse('Another restore has begun here, of which this plan knows nothing. Plan again. If that restore is unfinished and must not go on, add --abandon.')}`,
     'esac',
   ];
   return lockStep(lock, {

@@ -2,7 +2,7 @@ import { basename } from 'node:path';
 import { DrillError } from '../../lib/errors.ts';
 import { nameList } from '../../lib/listed.ts';
 import { underLock } from '../lock.ts';
-import { type Command, NothingChanged, runCommand, type Step } from '../step.ts';
+import { type Command, CannotGoOn, runCommand, type Step } from '../step.ts';
 import { isBegun } from './progress.ts';
 import type { Restore } from './shared-steps.ts';
 import { staging } from './stage.ts';
@@ -20,7 +20,7 @@ export function stageSteps(sites: readonly Site[], restore: Restore): Step[] {
     await verification.catch(async (error: unknown) => {
       if (!(error instanceof DrillError) || isBegun(survey, plan)) throw error;
       await tryAll(sites.map(({ host }) => underLock(lock, host, [`rm -rf ${stateFolder(plan)}`])));
-      throw new NothingChanged(error.message, error.code, error);
+      throw new CannotGoOn(error.message, error.code, error);
     });
   };
   const prepare = {

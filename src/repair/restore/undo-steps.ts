@@ -30,8 +30,8 @@ const startsWithinMs = 300_000;
 export function undoSteps(undo: Planned): Step[] {
   const { plan, survey, access, lock } = undo;
   const known = sitesToUndo(plan, survey);
-  requireOldData(known, plan, access);
   const isOutage = hasMovedData({ sites: known }, plan);
+  if (isOutage) requireOldData(undo);
   const started = startedBy(plan, survey);
   const serving = started.filter(({ name }) => plan.old.withLeader.includes(name));
   const waited = serving.length >= quorum(plan.old.withLeader.length) ? serving : [];
@@ -98,26 +98,29 @@ export function restoredIn(plan: Plan, survey: Survey): Site[] {
 }
 
 /** The members that ran on old data which is still there. Empty ones could start a new cluster. */
-export function startedBy(plan: Plan, survey: Survey): Site[] {
-  const { withData, running } = plan.old;
-  const known = sitesToUndo(plan, survey);
-  // A host that does not know the restore was never stopped, or has lost its disk and joined the restored cluster.
-  const wasMoved = anyHasMark(survey, plan, 'placed');
-  return survey.sites
-    .filter(({ name }) => withData.includes(name) && running.includes(name))
-    .filter((site) => known.includes(site) || (!marksOf(site, plan) && !wasMoved))
-    .filter((site) => stateOf(site, plan).oldData === 'whole');
-}
+export const startedBy = (plan: Plan, survey: Survey): Site[] =>
+  survey.sites.filter(
+    (site) =>
+      plan.old.running.includes(site.name) &&
+      hasOldData(site, plan, survey) &&
+      (!marksOf(site, plan) || sitesToUndo(plan, survey).includes(site)),
+  );
+
+/** A host that does not know the restore was never stopped, or has lost its disk and joined the restored cluster. */
+const hasOldData = (site: Site, plan: Plan, survey: Survey): boolean =>
+  plan.old.withData.includes(site.name) &&
+  (marksOf(site, plan) !== undefined || !anyHasMark(survey, plan, 'placed')) &&
+  stateOf(site, plan).oldData === 'whole';
 
 /** A minority without its old data stays stopped, and can be replaced. */
-function requireOldData(known: readonly Site[], plan: Plan, { file = '', saveTo }: Access): void {
+function requireOldData({ plan, survey, access: { file = '', saveTo } }: Planned): void {
   const { withData } = plan.old;
-  const lacking = known.filter(
-    (site) => withData.includes(site.name) && stateOf(site, plan).oldData === 'deleted',
+  const lacking = survey.sites.filter(
+    (site) => withData.includes(site.name) && !hasOldData(site, plan, survey),
   );
   if (lacking.length === 0 || withData.length - lacking.length >= quorum(withData.length)) return;
   throw new DrillError(
-    `The old data of ${nameList(lacking)} (member.${suffixes(plan).old}) was deleted, so the restore cannot be undone. If it could save a backup, restore that one: ${advice`restore ${saveTo} --on ${file} --abandon`}.`,
+    `The old data of ${nameList(lacking)} (member.${suffixes(plan).old}) is missing or incomplete, so an undo would leave the cluster down. If the restore could save a backup, restore that one: ${advice`restore ${saveTo} --on ${file} --abandon`}.`,
   );
 }
 
@@ -175,8 +178,12 @@ async function judge(
     measurements: [],
   };
   if (waited.length === 0) {
-    const summary = `The old files are back, but the old cluster did not serve before the restore: run ${advice`diagnose --on ${access.file ?? ''}`}`;
-    return { ...check, status: 'held', summary };
+    const diagnose = advice`diagnose --on ${access.file ?? ''}`;
+    const [status, why] =
+      old.withLeader.length === 0
+        ? (['held', 'the old cluster did not serve before the restore'] as const)
+        : (['inconclusive', 'too few members were started for a quorum'] as const);
+    return { ...check, status, summary: `The old files are back, but ${why}: run ${diagnose}` };
   }
   const answers = await awaitMembers(waited, access, { withinMs: startsWithinMs, signal });
   const other = answers.find(({ status }) => status.clusterId !== old.clusterId);

@@ -10,6 +10,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
+import { text } from 'node:stream/consumers';
 import { beforeAll } from 'vitest';
 import { openChildShell } from '../../../src/cluster/external/child-shell.ts';
 import type { Session } from '../../../src/cluster/session.ts';
@@ -171,7 +172,7 @@ function shellOf(hosts: Hosts, name: string): Shell {
     print: ({ script }) => script,
     async run({ script, input }) {
       // What renews and releases a lock. Without it, a lock outlives its owner, as after a lost connection.
-      if (input instanceof Readable) return '';
+      if (input instanceof Readable) return await text(input);
       const body = script.replaceAll('/run/systemd', join(hosts.root, name, 'systemd'));
       const source = input ? ` <${quoted(input.path)}` : '';
       const whole = ['set -e', ...standIns(hosts, name), `{\n${body}\n}${source}`].join('\n');

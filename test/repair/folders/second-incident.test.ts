@@ -1,7 +1,9 @@
 import { expect, test } from 'vitest';
+import { oldDataLines } from '../../../src/cli/restore/old-data-lines.ts';
+import { plansIn } from '../../../src/repair/restore/progress.ts';
 import { copyOf, find, names, newHosts, remove, useHosts, start, writeData } from './hosts.ts';
 import { everywhere, perform, performAll, restoredBy, serving } from './perform.ts';
-import { replace, restore, undo } from './repairs.ts';
+import { replace, restore, surveyOf, undo } from './repairs.ts';
 
 useHosts();
 
@@ -155,7 +157,7 @@ test('an undo starts only members with their old data, and needs a majority of t
   expect(serving(hosts)).toEqual([undefined, 'old', 'old']);
   remove(both, 'm3/*/member.before-*');
   await expect(undo(both, { id })).rejects.toThrow(
-    /The old data of m1 and m3 .* was deleted.*--abandon/,
+    /The old data of m1 and m3 .* is missing or incomplete.*--abandon/,
   );
 });
 
@@ -169,4 +171,30 @@ test('a member without data is restored, and stays stopped after an undo', async
   await perform(hosts, undo(hosts, { id: first.id }));
   expect(serving(hosts)).toEqual(['old', undefined, 'old']);
   expect(find(hosts, 'm2/{*/member,the log/*}')).toEqual([]);
+});
+
+test.for([
+  ['emptied', '{m1,m3}/*/member.before-*/*'],
+  ['lost with its disk', '{m1,m3}/*/{member.before,restore}-*'],
+] as const)(
+  'a serving cluster is not stopped for an undo if most old data is %s',
+  async ([, lost]) => {
+    const hosts = newHosts();
+    const { id } = await perform(hosts, restore(hosts));
+    remove(hosts, lost);
+    await expect(undo(hosts, { id })).rejects.toThrow('The old data of m1 and m3');
+  },
+);
+
+test('the result names the old data and its logs, and the command that rescues late writes', async () => {
+  const hosts = newHosts();
+  const { id } = await perform(hosts, restore(hosts));
+  const survey = await surveyOf(hosts);
+  const [lines = []] = plansIn(survey).map((plan) => oldDataLines({ plan, survey }));
+  const [log] = find(hosts, 'm2/*.before-*');
+  expect(lines[1]).toContain(`The old log of m2 is in ${hosts.root}/${log},`);
+  const old = `member.before-${id}`;
+  expect(lines.at(-1)).toBe(
+    `  drill rescue m1/${old} m2/${old} m3/${old} --wal-dir m2/${old}=m2/log --to rescued`,
+  );
 });

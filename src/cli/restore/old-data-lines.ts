@@ -1,0 +1,29 @@
+import { quoted } from '../../lib/advice.ts';
+import { hasSeparateLog } from '../../repair/data-folder.ts';
+import type { Planned } from '../../repair/restore/shared-steps.ts';
+import { suffixes } from '../../repair/restore/state.ts';
+import type { Site } from '../../repair/restore/survey.ts';
+import { program } from '../screen.ts';
+import { asideText } from './short-plan.ts';
+
+/** Where a restore has left the old data, and how to save it. Clients may have written until the members stopped. */
+export function oldDataLines({ plan, survey }: Pick<Planned, 'plan' | 'survey'>): string[] {
+  const { old } = suffixes(plan);
+  const sites = survey.sites.filter(({ name }) => plan.old.withData.includes(name));
+  if (sites.length === 0) return [];
+  const withLog = sites.filter(({ host }) => hasSeparateLog(host.member));
+  const copyOf = ({ name }: Site): string => `${name}/member.${old}`;
+  const words = [
+    ...sites.map(copyOf),
+    ...withLog.flatMap((site) => ['--wal-dir', `${copyOf(site)}=${site.name}/log`]),
+  ];
+  return [
+    asideText('old', sites, old),
+    ...withLog.map(
+      ({ name, host: { member } }) =>
+        `The old log of ${name} is in ${member.logFolder}.${old}, or in ${member.logFolder}/${old} if a disk is mounted there.`,
+    ),
+    'Writes after the last backup, including those during this restore, are only there. To save them, copy these folders to this machine, and run:',
+    `  ${program()} rescue ${words.map(quoted).join(' ')} --to rescued`,
+  ];
+}
