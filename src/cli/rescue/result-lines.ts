@@ -58,6 +58,8 @@ function doubtText(doubt: Doubt): string {
       return `Writes may be missing: the database of ${doubt.name} is at the higher revision ${count(doubt.revision)}. To save that database, rescue a copy of its folder alone, without \`wal\`.`;
     case 'overlooked-data':
       return `Keys may be missing: ${doubt.name} started empty, although ${doubt.path} has older data with more keys. The backup has only what was written since.`;
+    case 'unseen-folders':
+      return `Keys may be missing: the cluster began on empty disks, and drill could not look for older data on that of ${doubt.name}. Remove the cause in the warning, or look for another \`member\` folder there yourself.`;
     case 'replay-failed':
       return 'The files may have more: etcd ended early in another replay. If the warning names a cause on this machine, remove it and run the command again.';
     case 'differs-from-log':

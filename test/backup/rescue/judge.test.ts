@@ -525,6 +525,11 @@ test('a folder that a member overlooked is named if it has more keys than the re
   expect(doubtsAboutOtherFolders(disks, 250)).toEqual([]);
 });
 
+test('a disk on which drill could not look for such a folder is a doubt', () => {
+  const disks = [{ name: 'm1', serves: true, folders: { unseen: 'm1 took more than 20 s.' } }];
+  expect(doubtsAboutOtherFolders(disks, 3)).toEqual([{ code: 'unseen-folders', name: 'm1' }]);
+});
+
 /** Leaders come and go, and each reaches some members with some of its entries. */
 function simulate(seed: number) {
   const random = seededRandom(seed);

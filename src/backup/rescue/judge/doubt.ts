@@ -19,6 +19,8 @@ export type Doubt =
   | { readonly code: 'newer-database'; readonly name: string; readonly revision: number }
   /** This member began empty, although the folder at `path` has more keys. */
   | { readonly code: 'overlooked-data'; readonly name: string; readonly path: string }
+  /** The members began empty, and drill could not look for such a folder on the disk of this one. */
+  | { readonly code: 'unseen-folders'; readonly name: string }
   /** etcd ended early on a route that promised more. */
   | { readonly code: 'replay-failed' }
   | { readonly code: 'differs-from-log' | 'unproven-backup'; readonly name: string }

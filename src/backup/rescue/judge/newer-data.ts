@@ -28,15 +28,17 @@ export function doubtsAboutNewer(
   return doubts;
 }
 
-/** Whether members began empty beside folders with more than the `keys` of the result. */
+/** Whether members began empty, or may have, beside folders with more than the `keys` of the result. */
 export function doubtsAboutOtherFolders(disks: readonly Disk[], keys: number): Doubt[] {
   const counted = disks.flatMap((disk) => {
     const { own, others = [] } = disk.folders.value ?? {};
     return own ? { ...disk, folders: { value: { own: { ...own, keys }, others } } } : [];
   });
-  return overlookedFolders(counted).map(({ name, folder }) => ({
+  const overlooked = overlookedFolders(counted).map(({ name, folder }): Doubt => ({
     code: 'overlooked-data',
     name,
     path: folder.path,
   }));
+  const unseen = disks.filter(({ folders }) => folders.unseen !== undefined);
+  return [...overlooked, ...unseen.map(({ name }): Doubt => ({ code: 'unseen-folders', name }))];
 }
