@@ -160,7 +160,7 @@ async function compareKeys(
 ): Promise<Result[]> {
   const { dbSizeInUseBytes: size = own.status.dbSizeBytes } = own.status;
   if (size > (options.mostHashedBytes ?? mostHashedBytes))
-    return comparePages(backup, others, options.signal);
+    return comparePages(source, backup, others, options.signal);
   const hashed: Result[] = [];
   for (const at of await revisionsToHash(source, backup.revision))
     for (const [index, result] of (await byHash(source, own, others, at)).entries())

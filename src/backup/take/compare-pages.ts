@@ -3,6 +3,7 @@ import { type EtcdClient, openClient } from '../../etcd/client.ts';
 import { EtcdError, isCompacted } from '../../etcd/error.ts';
 import type { FoundMember } from '../../etcd/find-members.ts';
 import { readPages } from '../../etcd/read-keys.ts';
+import { quorum } from '../../facts/quorum.ts';
 import { amount, count } from '../../lib/format.ts';
 import { recordOf } from '../compare/key-record.ts';
 import { FingerprintSet } from '../snapshot/fingerprints.ts';
@@ -15,6 +16,8 @@ export interface PagesResult {
   readonly data?: 'same' | number;
   /** Why not everything was compared. */
   readonly reason?: string;
+  /** How many keys it counts, if the backup has fewer. Its keys are then not read. */
+  readonly counted?: number;
 }
 
 type Backup = Pick<SnapshotSummary, 'path' | 'revision' | 'keys'>;
@@ -24,6 +27,7 @@ type Backup = Pick<SnapshotSummary, 'path' | 'revision' | 'keys'>;
  * about as long as the backup. So it ends with the first member that has the same keys.
  */
 export async function comparePages(
+  source: EtcdClient,
   backup: Backup,
   members: readonly FoundMember[],
   signal?: AbortSignal,
@@ -40,7 +44,29 @@ export async function comparePages(
     if (result.data === 'same') break;
   }
   const unread = { reason: 'for a database of this size, one member that agrees is enough' };
-  return members.map((member) => results.get(member) ?? unread);
+  const all = members.map((member): PagesResult => results.get(member) ?? unread);
+  const outvoting = await outvotingCount(source, backup, all);
+  if (outvoting === undefined) return all;
+  return all.map((result) => (result.counted === outvoting ? { data: outvoting } : result));
+}
+
+/** The higher number of keys that a majority counts, unless the source counts it too: then all of them have lost those keys. */
+async function outvotingCount(
+  source: EtcdClient,
+  { revision }: Backup,
+  others: readonly PagesResult[],
+): Promise<number | undefined> {
+  const counts = others.flatMap(({ counted }) => counted ?? []);
+  const ofMajority = counts.find(
+    (each) => counts.filter((other) => other === each).length >= quorum(others.length + 1),
+  );
+  if (ofMajority === undefined) return undefined;
+  try {
+    return (await openAdmin(source).countKeys(revision)) === ofMajority ? undefined : ofMajority;
+  } catch (error) {
+    if (error instanceof EtcdError) return undefined; // The members stay "not compared".
+    throw error;
+  }
 }
 
 async function compareMember(
@@ -53,7 +79,7 @@ async function compareMember(
   try {
     // A member counts keys that it has lost, and a read of one ends it.
     const counted = await openAdmin(client).countKeys(revision);
-    if (counted > keys) return { reason: `it counts ${amount(counted, 'key')}` };
+    if (counted > keys) return { counted, reason: `it counts ${amount(counted, 'key')}` };
     for await (const page of readPages(client, { revision })) {
       signal?.throwIfAborted();
       const unknown = page.map(recordOf).filter((record) => !records.has(record));

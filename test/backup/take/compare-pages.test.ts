@@ -19,13 +19,13 @@ import { goldenSnapshot, temporaryFolder, written } from '../../fixtures/snapsho
 type State = 'same' | 'changed' | 'lacks' | 'compacts' | 'lost';
 
 /** Compares a backup of the leader m1 with the others. `read` lists those that served keys. */
-async function compared(states: readonly State[], read = new Set<string>()) {
+async function compared(states: readonly State[], read = new Set<string>(), own: State = 'same') {
   await using stack = new AsyncDisposableStack();
   const backup = await openSnapshot(written(stack.use(temporaryFolder()).path, goldenSnapshot()));
   const stored: StoredKeyValue[] = [];
   await eachKey(storedPages(backup), (kv) => void stored.push(kv));
   stored.sort((a, b) => a.key.compare(b.key));
-  const all = ['same', ...states] as const;
+  const all = [own, ...states];
   const members = all.map((_, index) => ({ ID: BigInt(index + 1), name: `m${index + 1}` }));
   const targets = [];
   for (const [index, state] of all.entries()) {
@@ -90,4 +90,19 @@ test('does not read from a member that counts a lost key', async () => {
   const read = new Set<string>();
   expect(await compared(['lost', 'same'], read)).toMatchObject({ same: ['m3'], lostKeys: 1 });
   expect([...read]).toEqual(['m3']);
+});
+
+test('a member is outvoted if a majority counts a key that it lacks', async () => {
+  const read = new Set<string>();
+  await expect(compared(['lost', 'lost'], read)).rejects.toMatchObject({
+    code: 1,
+    message: expect.stringMatching(/^The data of m1 differs from that of m2 and m3 .* replace m1/),
+  });
+  expect([...read]).toEqual([]);
+});
+
+test('no member is outvoted if all count a lost key, or only half of them', async () => {
+  const kept = { different: [], lostKeys: 1 };
+  expect(await compared(['lost', 'lost'], new Set(), 'lost')).toMatchObject(kept);
+  expect(await compared(['lost'])).toMatchObject(kept);
 });
