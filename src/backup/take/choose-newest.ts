@@ -1,5 +1,5 @@
 import { type KeptBackup, takenMs } from './backup-folder.ts';
-import { lineageOf } from './lineage.ts';
+import { lineageOf, looksRestored } from './lineage.ts';
 import { isPointInTime, isWhole } from './manifest.ts';
 import { lastAhead, newestBackup } from './newest-backup.ts';
 
@@ -82,21 +82,42 @@ async function doubtsAbout(
 ): Promise<BackupDoubt[]> {
   const { clusterId, keys } = newest.manifest;
   const before = newestBackup(older, nowMs);
-  const lineage = await lineageOf([newest, ...older], clusterId);
+  let lineage: Promise<string[]> | undefined;
+  // The lineage may have to unpack backups, so it is read only for another id.
+  const continuesAny = async (ids: readonly string[]): Promise<boolean> => {
+    if (ids.includes(clusterId)) return true;
+    lineage ??= lineageOf([newest, ...older], clusterId, looksRestored);
+    return (await lineage).some((id) => ids.includes(id));
+  };
   const expected = clusterIds[0] ?? before?.manifest.clusterId ?? clusterId;
-  if (![expected, ...clusterIds].some((id) => lineage.includes(id))) {
+  if (!(await continuesAny([expected, ...clusterIds]))) {
     const earlier = newestBackup(older, nowMs, expected);
     return [{ code: 'other-cluster', backup: newest, expected, earlier }];
   }
   const isRecent = (each: KeptBackup): boolean =>
-    lineage.includes(each.manifest.clusterId) && takenMs(newest) - takenMs(each) <= noticedWithinMs;
+    takenMs(newest) - takenMs(each) <= noticedWithinMs;
   const fuller = older
     .filter((each) => each === before || isRecent(each))
     .filter(({ manifest }) => keys < leastShare * manifest.keys);
-  const lastFull = newestBackup(fuller, nowMs);
+  const lastFull = await newestThat(
+    async (each) => each === before || (await continuesAny([each.manifest.clusterId])),
+    fuller,
+    nowMs,
+  );
   const ahead = lastAhead(older, newest.manifest, nowMs);
   return [
     ...(ahead ? [{ code: 'went-back', backup: newest, earlier: ahead } as const] : []),
     ...(lastFull ? [{ code: 'fewer-keys', backup: newest, earlier: lastFull } as const] : []),
   ];
+}
+
+async function newestThat(
+  fits: (backup: KeptBackup) => Promise<boolean>,
+  backups: readonly KeptBackup[],
+  nowMs: number,
+): Promise<KeptBackup | undefined> {
+  const newest = newestBackup(backups, nowMs);
+  if (newest === undefined || (await fits(newest))) return newest;
+  const rest = backups.filter((each) => each !== newest);
+  return await newestThat(fits, rest, nowMs);
 }

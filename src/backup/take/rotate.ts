@@ -6,7 +6,7 @@ import { amount, count } from '../../lib/format.ts';
 import { NoRoomToUnpack, unpack } from '../packed/unpack.ts';
 import { openSnapshot } from '../snapshot/open-snapshot.ts';
 import { backupsIn, type KeptBackup, packedCopyOf, takenMs } from './backup-folder.ts';
-import { lineageOf } from './lineage.ts';
+import { lineageOf, looksRestoredInPlace } from './lineage.ts';
 import { isPointInTime, isWhole, manifestPath, type Taken } from './manifest.ts';
 import { hasSameOrigin } from './same-origin.ts';
 
@@ -107,7 +107,7 @@ async function ownBackups(
   warn: (message: string) => void,
 ): Promise<KeptBackup[]> {
   const all = await backupsIn(folder);
-  const lineage = await lineageOf(all, taken.manifest.clusterId);
+  const lineage = await lineageOf(all, taken.manifest.clusterId, looksRestoredInPlace);
   const backups = all.filter(({ manifest }) => lineage.includes(manifest.clusterId));
   const others: KeptBackup[] = [];
   const own = (): KeptBackup[] => backups.filter((backup) => !others.includes(backup));

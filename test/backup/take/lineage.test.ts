@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { gunzipSync, gzipSync } from 'node:zlib';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
+import { packers } from '../../../src/backup/packed/packers.ts';
 import type { Manifest, Taken } from '../../../src/backup/take/manifest.ts';
 import { rotate } from '../../../src/backup/take/rotate.ts';
 import { chooseBackup } from '../../../src/repair/restore/choose-backup.ts';
@@ -44,7 +45,7 @@ test.for<[string, Saved[], string?]>([
     'a backup',
     [
       ['first', 'a'],
-      ['later', 'b', { revision: raised, ...moved }],
+      ['later', 'b', { revision: raised, members: [...usual.members, ...moved.members] }],
     ],
   ],
   [
@@ -121,4 +122,48 @@ test.for<[string, Saved[]]>([
   const removed = await rotate(folder.path, taken, { last: 1 }, nowMs, expect.fail);
   const own = older.filter(({ manifest }) => manifest.clusterId === 'b');
   expect(removed).toEqual(own.map(({ path }) => path));
+});
+
+test('a clone at other addresses removes no backup of the cluster that it was restored from', async () => {
+  using folder = temporaryFolder();
+  const [, earlier, taken = expect.fail()] = await save(folder.path, [
+    ['first', 'a'],
+    ['later', 'b', { revision: raised, ...moved }],
+    ['later', 'b', { revision: raised, ...moved }],
+  ]);
+  expect((await chooseBackup(folder.path, ['a'], { nowMs })).path).toBe(taken.path);
+  expect(await rotate(folder.path, taken, { last: 1 }, nowMs, expect.fail)).toEqual([
+    earlier?.path,
+  ]);
+});
+
+test.for<[string, string, number[]]>([
+  ['none if the cluster has the id of the newest', 'b', []],
+  ['each once if the cluster has an older id', 'a', [3, 2, 1, 0]],
+])('the choice of a backup unpacks %s', async ([, clusterId, unpacked]) => {
+  using folder = temporaryFolder();
+  const saved = await save(
+    folder.path,
+    [
+      ['first', 'a'],
+      ['other-data', 'a'],
+      ['other-data', 'a'],
+      ['later', 'b', { revision: raised }],
+    ],
+    '.gz',
+  );
+  using gunzip = vi.spyOn(packers[0] ?? expect.fail(), 'unpack');
+  expect((await chooseBackup(folder.path, [clusterId], { nowMs })).path).toBe(saved[3]?.path);
+  expect(gunzip.mock.calls.flat()).toEqual(unpacked.map((index) => saved[index]?.path));
+});
+
+test('far more keys from before a restore are a doubt, but not those of another cluster', async () => {
+  const choose = async (origin: string) => {
+    using folder = temporaryFolder();
+    const restored = ['later', 'b', { revision: raised, keys: 3 }] as const;
+    await save(folder.path, [[origin, 'a', { keys: 5000 }], restored, restored]);
+    return await chooseBackup(folder.path, ['b'], { nowMs });
+  };
+  await expect(choose('first')).rejects.toThrow('has only 3 keys');
+  await expect(choose('other-data')).resolves.toBeDefined();
 });
