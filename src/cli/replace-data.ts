@@ -3,6 +3,7 @@ import { readCluster } from '../diagnosis/read-cluster.ts';
 import type { FoundMember } from '../etcd/find-members.ts';
 import { DrillError } from '../lib/errors.ts';
 import { sentenceCase } from '../lib/format.ts';
+import { listed } from '../lib/listed.ts';
 import type { Verdict } from '../record/verdict.ts';
 import { type DataJudgement, judgeData, type Question } from '../repair/replace/judge-data.ts';
 import type { Standing } from '../repair/replace/read-standing.ts';
@@ -33,12 +34,13 @@ export async function requireRightData(
   const judgement = await judgeData({ ...question, readState });
   const { objections, remarks, odd } = judgement;
   const members = [{ name }, ...standing.voters];
-  if (objections.length > 0 && !isTrusted)
+  const leads = standing.voters[0].status.leader === standing.entry?.id;
+  if (objections.length > 0 && (!isTrusted || leads))
     throw new DrillError(
       [
         `${name} was not replaced, because it may get the wrong data from the other members.`,
         ...objections.flatMap((problem) => findingLines(problem, members)),
-        `If you are sure that the leader has the right data, run again with \`--trust-leader\`.`,
+        leads ? chooseLeader(name, standing) : trustLeader,
       ].join('\n'),
     );
   const verdict = verdictOf(judgement);
@@ -55,13 +57,23 @@ export async function requireRightData(
   };
 }
 
-function verdictOf({ sameness, objections: [objection] }: DataJudgement): Verdict | undefined {
-  const summary = objection?.why ?? sameness?.summary;
+const trustLeader =
+  'If you are sure that the leader has the right data, run again with `--trust-leader`.';
+
+/** A leader hands over before it is removed, so the member would copy a voter that nobody has chosen. */
+function chooseLeader(name: string, { voters }: Standing): string {
+  const ids = listed(voters.map((voter) => `${voter.info.id} for ${voter.name}`));
+  return `${name} is the leader, and its data would be moved aside. If that data is right, first replace the members that differ from ${name}. Otherwise let the member with the right data lead, with \`etcdctl move-leader ID\` (${ids}), and run again with \`--trust-leader\`.`;
+}
+
+function verdictOf({ sameness, uncompared, objections }: DataJudgement): Verdict | undefined {
+  const doubt = objections[0]?.why ?? uncompared;
+  const summary = doubt ?? sameness?.summary;
   if (summary === undefined) return undefined;
   return {
     assertion: 'voters-agree',
     title: 'The voters that stay have the right data',
-    status: !objection && sameness?.result === 'same' ? 'held' : 'inconclusive',
+    status: doubt === undefined && sameness?.result === 'same' ? 'held' : 'inconclusive',
     summary,
     counts: {},
     measurements: [],

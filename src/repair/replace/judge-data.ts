@@ -31,6 +31,8 @@ export interface DataJudgement {
   readonly sameness: Sameness | undefined;
   /** What `diagnose` would report. Empty if nothing forbids the replacement. */
   readonly objections: readonly Problem[];
+  /** Why the data that the member will lose was not compared with theirs. A sentence without a full stop. */
+  readonly uncompared: string | undefined;
   /** Sentences for the plan. */
   readonly remarks: readonly string[];
   /** The ids of voters that stay although their data is wrong. The member must not copy them. */
@@ -39,14 +41,20 @@ export interface DataJudgement {
 
 /** Compares the voters that stay with each other, and with the data that the member will lose. Changes nothing. */
 export async function judgeData(question: Question): Promise<DataJudgement> {
-  const { place, standing, clusterFile } = question;
+  const { name, place, standing, clusterFile } = question;
   const asked = await askStatus(place.target);
   const status = isAnswer(asked) ? asked.status : undefined;
   const disks = await readDisksFor(question, status);
-  const stranded = explainStranded(disks, clusterFile);
+  const unseen = whyUnseen(disks);
+  const stranded =
+    unseen !== undefined && mayLackData(standing, disks)
+      ? [perhapsStranded(name, unseen)]
+      : explainStranded(disks, clusterFile);
+  const uncompared =
+    unseen && `the data of ${name} was not compared with that of the other members: ${unseen}`;
   const remarks = remarksOn(question, status, disks[0]);
   const sameness = standing.voters.length > 1 ? await compareVoters(standing.voters) : undefined;
-  const found = { sameness, objections: stranded, remarks, odd: [] };
+  const found = { sameness, objections: stranded, uncompared, remarks, odd: [] };
   if (sameness?.result !== 'different' || stranded.length > 0) return found;
   const state = await question.readState().catch(ifForUser);
   if (state instanceof DrillError)
@@ -54,7 +62,7 @@ export async function judgeData(question: Question): Promise<DataJudgement> {
   return { ...found, ...judgeDifference(state, standing, sameness) };
 }
 
-/** That of the member first. Those of the others are read only if it has data, and they may have begun empty. */
+/** That of the member first. Those of the others are read only if it may have data, and they may have begun empty. */
 async function readDisksFor(
   { place, others, standing: { voters } }: Question,
   status: MemberStatus | undefined,
@@ -63,13 +71,36 @@ async function readDisksFor(
   if (status?.clusterId === clusterId && status.leader === leader) return [];
   const own = { place, serves: false };
   const alone = await readDisks([own]);
-  const hasData = alone[0]?.folders.value?.own !== undefined;
-  if (!hasData || !voters.every((voter) => mayHaveBegunEmpty(voter.status))) return alone;
+  const isEmpty = alone.some(({ folders }) => folders.value && !folders.value.own);
+  if (isEmpty || !voters.every((voter) => mayHaveBegunEmpty(voter.status))) return alone;
   const staying = others.filter(({ target }) =>
     voters.some((voter) => voter.target.address === target.address),
   );
   return await readDisks([own, ...staying.map((each) => ({ place: each, serves: true }))]);
 }
+
+/** Why these disks do not tell whether only the member has the data. The disk of one voter is enough. */
+export function whyUnseen([own, ...voters]: readonly Disk[]): string | undefined {
+  const needed = voters.some(({ folders }) => folders.value) ? [own] : [own, ...voters];
+  const reasons = needed.flatMap((disk) => disk?.folders.unseen ?? []);
+  return reasons[0]?.replace(/\.$/, '');
+}
+
+/** Whether the voters may have begun empty, by their revisions and by those of their logs that were read. */
+export const mayLackData = (
+  { voters }: Pick<Standing, 'voters'>,
+  disks: readonly Disk[],
+): boolean =>
+  voters.every(({ status }) => mayHaveBegunEmpty(status)) &&
+  !disks.some(({ serves, folders }) => serves && folders.value?.own?.beginsEmpty === false);
+
+const perhapsStranded = (name: string, unseen: string): Problem => ({
+  code: 'unseen-data',
+  severity: 'failure',
+  member: name,
+  why: `${name} may have the only copy of the data: the other members may have started empty, and drill could not read the disks to find out (${unseen})`,
+  remedy: `Run this again once the disks can be read. If the disk of ${name} is broken, check that the other members have your keys`,
+});
 
 /** Neither forbids a replacement: a host that a restore left out has another id, and may have a higher revision. */
 function remarksOn(
