@@ -1,6 +1,6 @@
-import { parseClusterFile, readClusterFile } from '../cluster/external/cluster-file.ts';
+import { resolve } from 'node:path';
+import { readClusterFile } from '../cluster/external/cluster-file.ts';
 import { runsAs } from '../cluster/external/describe/description.ts';
-import { etcdctl } from '../diagnosis/commands.ts';
 import { printSteps } from '../docker/setup/print-steps.ts';
 import { hasFlaw } from '../etcd/releases/releases.ts';
 import { quoted } from '../lib/advice.ts';
@@ -13,14 +13,13 @@ import { newLock } from '../repair/lock.ts';
 import { findPlace } from '../repair/replace/find-place.ts';
 import { readStanding, type Standing } from '../repair/replace/read-standing.ts';
 import { asideSuffix, replaceSteps } from '../repair/replace/replace-steps.ts';
-import { scriptOf } from '../repair/script.ts';
 import { command as shellCommand, runCommand, type Step } from '../repair/step.ts';
 import { on } from './access.ts';
 import { command } from './command.ts';
-import { loginOf } from './diagnose/login.ts';
 import { flag } from './flag.ts';
 import { performRepair } from './repair.ts';
 import { requireRightData } from './replace-data.ts';
+import { etcdctlFor, replaceScript, requireScriptable } from './replace-script.ts';
 import { breakLock, operatorPaused } from './restore/restore-flags.ts';
 import { print, program, say } from './screen.ts';
 
@@ -90,9 +89,12 @@ export default command({
       etcdctl: etcdctlFor(file),
     });
     const plan = [...planOf(host, standing, others.length), ...notices];
-    const again = `${program()} replace ${quoted(member)} --on ${quoted(file)}${isTrusted ? ' --trust-leader' : ''}${isOperatorPaused ? ' --operator-paused' : ''} --yes`;
+    const switches = `${isTrusted ? ' --trust-leader' : ''}${isOperatorPaused ? ' --operator-paused' : ''}`;
+    const planOn = (path: string): string =>
+      `${program()} replace ${quoted(member)} --on ${quoted(path)}${switches}`;
+    const again = `${planOn(file)} --yes`;
     if (script) requireScriptable(file);
-    if (script) return print(scriptOf([...plan, scriptNeeds], steps));
+    if (script) return print(replaceScript(plan, steps, resolve(file), planOn));
     if (!yes) return await showPlan(plan, steps, again);
     say(...plan, '');
     const { exitCode, isComplete, tookMs } = await performRepair(
@@ -116,25 +118,6 @@ export default command({
     return exitCode;
   },
 });
-
-const scriptNeeds =
-  'It needs etcdctl where the certificates are, and ETCDCTL_PASSWORD for a user. If it is interrupted, run it again.';
-
-function requireScriptable(file: string): void {
-  const { tls, user } = parseClusterFile(file);
-  if (tls?.host !== undefined && user !== undefined)
-    throw new DrillError(
-      `The script would run etcdctl on ${tls.host}, where the certificates are, and cannot pass the password of ${user} there. Name certificates of this machine in ${file}, or use \`--yes\`.`,
-    );
-}
-
-/** It runs where the certificates are. */
-function etcdctlFor(file: string): string {
-  const host = parseClusterFile(file).tls?.host;
-  const login = loginOf({ on: file }, host === undefined ? process.env : {});
-  const words = etcdctl({ ...login, members: [] }, []);
-  return host === undefined ? words : `ssh -n ${quoted(host)} $SUDO ${quoted(words)}`;
-}
 
 function planOf({ member }: Host, { entry, voters }: Standing, others: number): string[] {
   const { name, peerUrls } = member;

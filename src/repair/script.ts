@@ -1,9 +1,14 @@
 import { visible } from '../lib/format.ts';
 import { quoted } from '../lib/advice.ts';
-import type { Step } from './step.ts';
+import type { ClientPart, Step } from './step.ts';
+
+/** What a script needs of a step. */
+export interface PrintedStep extends Pick<Step, 'title' | 'notes' | 'commands'> {
+  readonly client?: Pick<ClientPart, 'script'> | undefined;
+}
 
 /** The steps as a script for this machine, one host after another. `comments` come first. */
-export function scriptOf(comments: readonly string[], steps: readonly Step[]): string[] {
+export function scriptOf(comments: readonly string[], steps: readonly PrintedStep[]): string[] {
   const body = steps.flatMap(stepLines);
   const usesSudo = body.some((line) => /(?:^|\| )ssh /.test(line));
   return [
@@ -15,7 +20,10 @@ export function scriptOf(comments: readonly string[], steps: readonly Step[]): s
   ];
 }
 
-const stepLines = ({ title, notes = [], commands = [], client }: Step, index: number): string[] => [
+const stepLines = (
+  { title, notes = [], commands = [], client }: PrintedStep,
+  index: number,
+): string[] => [
   '',
   `echo ${quoted(`${index + 1}. ${visible(title)}`)}`,
   ...notes.map(comment),

@@ -181,7 +181,8 @@ describe.for(Object.entries(breakableClusters))('on %s', ([kind, start]) => {
       const { stdout, stderr } = await drill(replace(name, '--script'), options());
       expect(stdout, stderr).toMatch(/^#!\/bin\/sh\n/);
       writeFileSync(join(folder.path, 'replace.sh'), etcdctl + stdout);
-      await execa('sh', ['replace.sh'], options());
+      const PATH = `${process.cwd()}:${cluster.env['PATH'] ?? process.env['PATH']}`;
+      await execa('sh', ['replace.sh'], { ...options(), env: { ...cluster.env, PATH } });
     });
   });
 });
