@@ -1,5 +1,4 @@
 import { resolveSrv } from 'node:dns/promises';
-import { parseClusterFile, readClusterFile } from '../cluster/external/cluster-file.ts';
 import type { Place } from '../cluster/external/identify-members.ts';
 import type { EtcdTarget } from '../etcd/client.ts';
 import { unixPrefix } from '../etcd/connection.ts';
@@ -60,6 +59,8 @@ async function targetsIn(given: Named, env: NodeJS.ProcessEnv): Promise<EtcdTarg
 export async function readPlaces(given: Named, env: NodeJS.ProcessEnv): Promise<Place[]> {
   const { on: file } = given;
   if (file === undefined) return [];
+  // It needs the clients for Docker, ssh and Kubernetes, which take long to load.
+  const { parseClusterFile, readClusterFile } = await import('../cluster/external/cluster-file.ts');
   const tls = readTls(given, {});
   const hasLogin = given.user !== undefined || given['password-file'] !== undefined;
   const user = given.user ?? parseClusterFile(file).user;
