@@ -1,7 +1,9 @@
+import { lengthOf, type Span, spanOf, viewOf } from '../lib/span.ts';
+
 /** etcd's `mvccpb.KeyValue`, decoded by hand, because the generated decoder is three times slower. */
-export interface StoredKeyValue {
-  readonly key: Buffer;
-  readonly value: Buffer;
+export interface StoredKeyValue<Bytes = Buffer> {
+  readonly key: Bytes;
+  readonly value: Bytes;
   readonly createRevision: number;
   readonly modRevision: number;
   readonly version: number;
@@ -9,45 +11,48 @@ export interface StoredKeyValue {
   readonly lease: bigint;
 }
 
-/** Returns `undefined` for an invalid message. Key and value are views of `bytes`. */
-export function decodeKeyValue(bytes: Buffer): StoredKeyValue | undefined {
-  let key: Buffer = none;
-  let value: Buffer = none;
-  let lease = 0n;
-  const numbers = [0, 0, 0, 0, 0];
-  for (let at = 0; at < bytes.length;) {
+/** Returns `undefined` for an invalid message. Key and value are parts of it. */
+export function decodeKeyValue({ bytes, start, end }: Span): StoredKeyValue<Span> | undefined {
+  const kv = { key: none, value: none, createRevision: 0, modRevision: 0, version: 0, lease: 0n };
+  for (let at = start; at < end;) {
     const tag = bytes[at++] ?? 0;
     if (tag >= 0x80) return undefined; // No field has such a number.
     const field = tag >> 3;
-    if (field === 0 || (wireTypes[field] ?? tag & 7) !== (tag & 7)) return undefined;
-    if ((tag & 7) === lengthDelimited) {
-      const length = varint(bytes, at);
-      if (length === undefined || length.next + length.value > bytes.length) return undefined;
-      const content = bytes.subarray(length.next, length.next + length.value);
-      if (field === 1) key = content;
-      else if (field === 5) value = content;
-      at = length.next + length.value;
-    } else if ((tag & 7) === varintType) {
-      const number = varint(bytes, at);
-      if (number === undefined) return undefined;
-      if (field === 6) lease = bigVarint(bytes.subarray(at, number.next));
-      else numbers[field] = number.value;
-      at = number.next;
-    } else return undefined;
+    const type = tag & 7;
+    if (type !== varintType && type !== lengthDelimited) return undefined;
+    if (field === 0 || (wireTypes[field] ?? type) !== type) return undefined;
+    const number = varint(bytes, at);
+    if (number === undefined) return undefined;
+    const next = type === varintType ? number.next : number.next + number.value;
+    if (next > end) return undefined;
+    if (field === 1) kv.key = { bytes, start: number.next, end: next };
+    else if (field === 2) kv.createRevision = number.value;
+    else if (field === 3) kv.modRevision = number.value;
+    else if (field === 4) kv.version = number.value;
+    else if (field === 5) kv.value = { bytes, start: number.next, end: next };
+    else if (field === 6) kv.lease = bigVarint(bytes.subarray(at, next));
+    at = next;
   }
-  if (key.length === 0 && bytes.length > 0) return undefined;
-  const [, , createRevision = 0, modRevision = 0, version = 0] = numbers;
-  return { key, value, createRevision, modRevision, version, lease };
+  return lengthOf(kv.key) === 0 && end > start ? undefined : kv;
 }
 
-/** The same for a part of an answer. */
+export const withViews = (kv: StoredKeyValue<Span>): StoredKeyValue => ({
+  key: viewOf(kv.key),
+  value: viewOf(kv.value),
+  createRevision: kv.createRevision,
+  modRevision: kv.modRevision,
+  version: kv.version,
+  lease: kv.lease,
+});
+
+/** Decodes a part of an answer. Key and value are views of `bytes`. */
 export function sentKeyValue(bytes: Buffer): StoredKeyValue {
-  const kv = decodeKeyValue(bytes);
+  const kv = decodeKeyValue(spanOf(bytes));
   if (kv === undefined) throw new Error('etcd sent a key that cannot be decoded');
-  return kv;
+  return withViews(kv);
 }
 
-const none = Buffer.alloc(0);
+const none = spanOf(Buffer.alloc(0));
 const varintType = 0;
 const lengthDelimited = 2;
 /** By the number of the field. */

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { hasOnlyOwnKeys } from '../../src/rehearse/only-own-keys.ts';
 import { prefixCounter } from '../../src/backup/snapshot/prefixes.ts';
+import { spanOf } from '../../src/lib/span.ts';
 
 const many = Array.from({ length: 40 }, (_, run) => `drill/${run}/key`);
 
@@ -11,6 +12,6 @@ test.for([
   ['no keys', [], false],
 ] as const)('a backup with %s', ([, keys, isOnlyOwn]) => {
   const counter = prefixCounter(2);
-  for (const key of keys) counter.add(Buffer.from(key), 1);
+  for (const key of keys) counter.add(spanOf(Buffer.from(key)), 1);
   expect(hasOnlyOwnKeys(counter.counts())).toBe(isOnlyOwn);
 });

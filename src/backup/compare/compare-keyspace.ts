@@ -1,6 +1,7 @@
 import type { EtcdClient } from '../../etcd/client.ts';
 import { readPages } from '../../etcd/read-keys.ts';
 import { allSettled } from '../../lib/all-settled.ts';
+import { spanOf } from '../../lib/span.ts';
 import type { Rehearsal } from '../../record/rehearsal.ts';
 import { fingerprint, FingerprintSet, FingerprintSum } from '../snapshot/fingerprints.ts';
 import type { StoredKeyValue } from '../../etcd/key-value.ts';
@@ -54,7 +55,7 @@ export async function compareKeyspace(
   const reading = eachKey(readPages(client, { revision }), (kv) => {
     inCluster.add(recordOf(kv));
     if (inCluster.count % 1000 === 0) onRead?.(inCluster.count);
-    prefixes.add(kv.key, kv.key.length + kv.value.length);
+    prefixes.add(spanOf(kv.key), kv.key.length + kv.value.length);
   });
   await allSettled([
     reading,

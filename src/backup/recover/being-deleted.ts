@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { startsWith } from '../../lib/starts-with.ts';
+import { spanOf, startsWith } from '../../lib/span.ts';
 
 /**
  * Whether a value is an object that Kubernetes is deleting. Written back, it is deleted again, and a namespace with
@@ -7,7 +7,7 @@ import { startsWith } from '../../lib/starts-with.ts';
  */
 export function isBeingDeleted(value: Buffer | undefined): boolean {
   if (value === undefined) return false;
-  if (startsWith(value, protobufHead)) return markedProtobuf.test(value.toString('latin1'));
+  if (startsWith(spanOf(value), protobufHead)) return markedProtobuf.test(value.toString('latin1'));
   if (!value.includes(jsonMark)) return false;
   try {
     // Other fields, and objects within the object, can have this name, too.

@@ -1,5 +1,5 @@
 import type { StoredKeyValue } from '../../etcd/key-value.ts';
-import { startsWith } from '../../lib/starts-with.ts';
+import { spanOf, startsWith } from '../../lib/span.ts';
 import type { SnapshotSource } from '../packed/snapshot-source.ts';
 import { storedPages } from '../snapshot/stored-keys.ts';
 
@@ -9,5 +9,5 @@ export async function* keysIn(
   prefix: Buffer,
 ): AsyncGenerator<StoredKeyValue, void> {
   for await (const page of storedPages(backup))
-    yield* page.filter(({ key }) => startsWith(key, prefix));
+    yield* page.filter(({ key }) => startsWith(spanOf(key), prefix));
 }

@@ -5,7 +5,7 @@ import { countKeys, endOf } from '../../etcd/read-keys.ts';
 import { supports } from '../../etcd/releases/features.ts';
 import { hasFlaw } from '../../etcd/releases/releases.ts';
 import { watchEvents } from '../../etcd/watch-events.ts';
-import { startsWith } from '../../lib/starts-with.ts';
+import { spanOf, startsWith } from '../../lib/span.ts';
 import { DrillError, messageOf } from '../../lib/errors.ts';
 import { type ChangeLog, changeLog } from './change-log.ts';
 
@@ -134,7 +134,7 @@ function watchUntil(
     {
       onEvent(event) {
         newest = event.kv.modRevision;
-        if (newest < from || newest > to || !startsWith(event.kv.key, listed)) return;
+        if (newest < from || newest > to || !startsWith(spanOf(event.kv.key), listed)) return;
         log.add(event);
         lacksPrevious ||= !event.isPut && event.prev === undefined;
       },

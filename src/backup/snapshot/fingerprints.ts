@@ -1,4 +1,5 @@
 import { randomInt } from 'node:crypto';
+import type { Span } from '../../lib/span.ts';
 
 /** 128 bits: with 10^6 keys, two collide once in 10^25. Comparable only within one process. */
 export type Fingerprint = readonly [number, number, number, number];
@@ -12,22 +13,38 @@ export function fingerprint(
   value: Uint8Array = noBytes,
   numbers: readonly number[] = noNumbers,
 ): Fingerprint {
-  const keyAt = 8 + 8 * numbers.length;
-  const end = keyAt + key.length + value.length;
-  const padded = Math.ceil(end / blockBytes) * blockBytes;
-  if (padded > scratch.bytes.length) scratch = scratchOf(2 * padded);
+  const keyAt = headBytes + 8 * numbers.length;
+  const length = prepare(keyAt, key.length, value.length);
   const { bytes, ints, floats } = scratch;
-  ints.fill(0, (padded - blockBytes) / 4, padded / 4);
-  ints[0] = key.length;
-  ints[1] = value.length;
   for (let index = 0; index < numbers.length; index += 1) floats[index + 1] = numbers[index] ?? 0;
   bytes.set(key, keyAt);
   if (value.length > 0) bytes.set(value, keyAt + key.length);
-  return hashOf(ints, padded / 4);
+  return hashOf(ints, length);
+}
+
+/** The same for a name alone, without a view of it. */
+export function fingerprintOfName({ bytes: source, start, end }: Span): Fingerprint {
+  const length = prepare(headBytes, end - start, 0);
+  const { bytes, ints } = scratch;
+  for (let at = start; at < end; at += 1) bytes[headBytes + at - start] = source[at] ?? 0;
+  return hashOf(ints, length);
+}
+
+/** Makes room in `scratch`, and writes both lengths and the padding. Returns the number of words to hash. */
+function prepare(keyAt: number, keyBytes: number, valueBytes: number): number {
+  const padded = Math.ceil((keyAt + keyBytes + valueBytes) / blockBytes) * blockBytes;
+  if (padded > scratch.bytes.length) scratch = scratchOf(2 * padded);
+  const { ints } = scratch;
+  const length = padded / 4;
+  for (let at = length - blockBytes / 4; at < length; at += 1) ints[at] = 0;
+  ints[0] = keyBytes;
+  ints[1] = valueBytes;
+  return length;
 }
 
 const noBytes = new Uint8Array();
 const noNumbers: readonly number[] = [];
+const headBytes = 8;
 const blockBytes = 16;
 
 /** The parts are copied together, because words can be read quickly only where they are aligned. */
@@ -48,7 +65,10 @@ const { imul } = Math;
 const [c1, c2, c3, c4] = [0x239b961b, 0xab0e9789 | 0, 0x38b34ae5, 0xa1e38b93 | 0];
 
 function hashOf(ints: Int32Array, length: number): Fingerprint {
-  let [a, b, c, d] = [secret, secret, secret, secret];
+  let a = secret;
+  let b = secret;
+  let c = secret;
+  let d = secret;
   for (let at = 0; at < length; at += 4) {
     a ^= imul(rotated(imul((ints[at] ?? 0) ^ secret, c1), 15), c2);
     a = (imul(rotated(a, 19) + b, 5) + 0x561ccd1b) | 0;

@@ -1,5 +1,6 @@
 import type { StoredKeyValue } from '../../etcd/key-value.ts';
-import { startsWith } from '../../lib/starts-with.ts';
+import { lengthOf, type Span, startsWith, viewOf } from '../../lib/span.ts';
+import { recurringText } from './recurring-text.ts';
 
 /** What a snapshot says about the Kubernetes cluster that it serves. */
 export interface Kubernetes {
@@ -25,23 +26,22 @@ export interface Kubernetes {
 
 export type Distribution = 'kubeadm' | 'k3s' | 'rke2';
 
+type Pair = Pick<StoredKeyValue<Span>, 'key' | 'value'>;
+
 /** Far more than any cluster has; later ones count as `others`, so that memory stays bounded. */
 const mostResources = 4096;
 const mostKeys = 20;
 
 /** The prefix of the keys of an API server, if this is the namespace that every cluster has. */
-export function prefixIn({
-  key,
-  value,
-}: Pick<StoredKeyValue, 'key' | 'value'>): Buffer | undefined {
-  const length = key.length - systemNamespace.length + 1;
+export function prefixIn({ key, value }: Pair): Buffer | undefined {
+  const length = lengthOf(key) - systemNamespace.length + 1;
   const isNamespace = startsWith(key, systemNamespace, length - 1);
   if (!isNamespace || !isObject(value)) return undefined;
   // A custom resource may be called `namespaces`, too. It is below the name of its group.
-  const group = key.toString().split('/').at(-3);
-  return value.includes(`"apiVersion":"${group}/`)
+  const group = viewOf(key).toString().split('/').at(-3);
+  return viewOf(value).includes(`"apiVersion":"${group}/`)
     ? undefined
-    : Buffer.from(key.subarray(0, length));
+    : Buffer.from(viewOf(key).subarray(0, length));
 }
 
 export const isUsualPrefix = (prefix: Buffer): boolean =>
@@ -49,7 +49,7 @@ export const isUsualPrefix = (prefix: Buffer): boolean =>
 
 /** Recognizes Kubernetes by its keys, below the usual prefixes and these, and counts its objects by resource. */
 export function kubernetesReader(prefixes: readonly Buffer[] = []): {
-  add(kv: Pick<StoredKeyValue, 'key' | 'value'>): void;
+  add(kv: Pair): void;
   /** Undefined if the snapshot has no objects. */
   read(memberNames?: readonly string[]): Kubernetes | undefined;
 } {
@@ -65,11 +65,24 @@ export function kubernetesReader(prefixes: readonly Buffer[] = []): {
   const owners = new Set<Distribution | 'service'>();
   let otherOwner: Kubernetes['otherOwner'];
   const count = (named: string, bytes: number): void => {
-    const resource = counters.has(named) || counters.size < mostResources ? named : 'others';
-    const counter = counters.get(resource) ?? { objects: 0, bytes: 0 };
-    if (counter.objects === 0) counters.set(resource, counter);
+    const counter = counters.get(named) ?? newCounter(named);
     counter.objects += 1;
     counter.bytes += bytes;
+  };
+  const newCounter = (named: string) => {
+    const resource = counters.size < mostResources ? named : 'others';
+    const counter = counters.get(resource) ?? { objects: 0, bytes: 0 };
+    counters.set(resource, counter);
+    return counter;
+  };
+  const noteOwner = (path: string, value: Buffer, isEncrypted: boolean): void => {
+    if (path === 'clusterroles/system:talos-nodes') otherOwner = 'Talos';
+    const owner = ownObjects.get(path);
+    const isExternal = owner === 'kubeadm' && externalEtcd.test(value.toString('latin1'));
+    if (owner) owners.add(isExternal ? 'service' : owner);
+    isConfigEncrypted ||= owner === 'kubeadm' && isEncrypted;
+    if (path.startsWith('minions/'))
+      nodes.set(path.slice('minions/'.length), value.includes(controlPlaneLabel));
   };
   return {
     add({ key, value }) {
@@ -78,18 +91,13 @@ export function kubernetesReader(prefixes: readonly Buffer[] = []): {
       if (root === undefined) return;
       if (ofOpenShift.includes(root) && isObject(value)) otherOwner = 'OpenShift';
       hasObject ||= isObject(value);
-      const path = key.toString('utf8', root.length);
+      const path = { bytes: key.bytes, start: key.start + root.length, end: key.end };
+      const resource = resourceOf(path);
       const isEncrypted = startsWith(value, encrypted);
-      count(resourceOf(path), key.length + value.length);
+      count(resource, lengthOf(key) + lengthOf(value));
       if (encryptedWith.size < mostKeys && isEncrypted) encryptedWith.add(encryptionOf(value));
-      if (isShared && !usualRoots.includes(root)) return;
-      if (path === 'clusterroles/system:talos-nodes') otherOwner = 'Talos';
-      const owner = path.includes('/kube-system/') ? ownObjects.get(path) : undefined;
-      const isExternal = owner === 'kubeadm' && externalEtcd.test(value.toString('latin1'));
-      if (owner) owners.add(isExternal ? 'service' : owner);
-      isConfigEncrypted ||= owner === 'kubeadm' && isEncrypted;
-      if (path.startsWith('minions/'))
-        nodes.set(path.slice('minions/'.length), value.includes(controlPlaneLabel));
+      if (tellingOwner.has(resource) && (!isShared || usualRoots.includes(root)))
+        noteOwner(viewOf(path).toString(), viewOf(value), isEncrypted);
     },
     read(memberNames = []) {
       if (!hasObject && owners.size === 0 && !otherOwner) return undefined;
@@ -153,13 +161,16 @@ const controlPlaneLabel = 'node-role.kubernetes.io/control-plane';
 const longestHead = 300;
 
 /** As protobuf, encrypted, as JSON or as CBOR. */
-const isObject = (value: Buffer): boolean =>
+const isObject = (value: Span): boolean =>
   startsWith(value, protobuf) ||
   startsWith(value, encrypted) ||
-  usualFields.every((field) => value.includes(field));
+  usualFields.every((field) => viewOf(value).includes(field));
 
 const protobuf = Buffer.from('k8s\0');
 const usualFields = ['apiVersion', 'kind', 'metadata'].map((field) => Buffer.from(field));
+
+/** The resources of the objects that tell what runs a cluster. */
+const tellingOwner = new Set(['clusterroles', 'configmaps', 'nodes', 'secrets']);
 
 /** An object that each distribution creates in every cluster. */
 const ownObjects = new Map<string, Distribution>([
@@ -173,26 +184,32 @@ const externalEtcd = /\betcd:(\s|\\n)+external:/;
 
 /** Some built-in resources have other names in etcd. */
 const renamed = [
-  ['minions/', 'nodes'],
-  ['services/specs/', 'services'],
-  ['services/endpoints/', 'endpoints'],
-] as const;
+  { stored: Buffer.from('minions/'), resource: 'nodes' },
+  { stored: Buffer.from('services/specs/'), resource: 'services' },
+  { stored: Buffer.from('services/endpoints/'), resource: 'endpoints' },
+];
 
 /** Resources of a group are below it: `cert-manager.io/certificates/…`. */
-function resourceOf(path: string): string {
-  const first = partAt(path, 0);
-  if (first.includes('.')) return `${partAt(path, first.length + 1)}.${first}`;
-  return renamed.find(([stored]) => path.startsWith(stored))?.[1] ?? first;
+function resourceOf(path: Span): string {
+  const first = partAt(path, path.start);
+  const name = recurringText(first);
+  if (name.includes('.')) return `${recurringText(partAt(path, first.end + 1))}.${name}`;
+  return renamed.find(({ stored }) => startsWith(path, stored))?.resource ?? name;
 }
 
-/** Up to the next slash. Several times as fast as `split`. */
-function partAt(path: string, from: number): string {
-  const slash = path.indexOf('/', from);
-  return path.slice(from, slash < 0 ? path.length : slash);
+/** From `start` up to the next slash. */
+function partAt({ bytes, end }: Span, start: number): Span {
+  let at = start;
+  while (at < end && bytes[at] !== slashByte) at += 1;
+  return { bytes, start, end: at };
 }
+
+const slashByte = '/'.charCodeAt(0);
 
 /** `k8s:enc:aescbc:v1:key1:…` is encrypted with `key1` of `aescbc`. */
-function encryptionOf(value: Buffer): string {
-  const [, , provider = '', , name = ''] = value.toString('latin1', 0, longestHead).split(':');
+function encryptionOf(value: Span): string {
+  const [, , provider = '', , name = ''] = viewOf(value)
+    .toString('latin1', 0, longestHead)
+    .split(':');
   return `${name} (${provider})`;
 }

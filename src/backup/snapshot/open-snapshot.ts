@@ -2,13 +2,14 @@ import { setImmediate as breathe } from 'node:timers/promises';
 import { readSync } from 'node:fs';
 import { DrillError } from '../../lib/errors.ts';
 import { allSettled } from '../../lib/all-settled.ts';
+import { lengthOf, type Span, spanOf } from '../../lib/span.ts';
 import type { Rehearsal } from '../../record/rehearsal.ts';
 import { type SnapshotSource, sourceOf } from '../packed/snapshot-source.ts';
 import { readClusterState, readLeaseIds } from './cluster-state.ts';
 import { type Hashing, startHashing } from './hashing.ts';
 import { isUsualPrefix, type Kubernetes, kubernetesReader, prefixIn } from './kubernetes.ts';
 import { prefixCounter, type PrefixCounts } from './prefixes.ts';
-import { revisions, type StoredRevision } from './revisions.ts';
+import { revisionReader, revisions, revisionWithViews, type StoredRevision } from './revisions.ts';
 import { openSnapshotFile, type SnapshotFile, hashBytes } from './snapshot-file.ts';
 import { eachKey, storedPages } from './stored-keys.ts';
 
@@ -45,6 +46,8 @@ export interface OpenOptions {
   readonly skipHashCheck?: boolean;
   /** Gets every revision, newest first. */
   readonly visit?: (stored: StoredRevision) => void;
+  /** Gets the revision of the snapshot before its keys are verified. */
+  readonly onRevision?: (revision: number) => void;
   /** Has begun with this file while it was written. */
   readonly hashing?: Hashing;
 }
@@ -55,18 +58,18 @@ export interface OpenOptions {
  */
 export async function openSnapshot(
   source: SnapshotSource | string,
-  { prefixDepth = usualPrefixDepth, skipHashCheck = false, visit, hashing }: OpenOptions = {},
+  options: OpenOptions = {},
 ): Promise<SnapshotSummary> {
   const { path, copy } = sourceOf(source);
   using file = openSnapshotFile(source);
-  if (file.isRaw && !skipHashCheck)
+  if (file.isRaw && !options.skipHashCheck)
     throw new DrillError(
       `${path} has no checksum: it is a raw copy of the database (\`member/snap/db\`), not a snapshot, so damaged values cannot be detected. It may also lack the last writes: give the data folders of the members to \`drill rescue\`. If nothing else is left, accept it with \`--skip-hash-check\`.`,
     );
   // A wrong checksum is reported first, because it explains all other damage.
-  const [sha256, { state, keyspace }] = await allSettled([
-    verifyHash(file, hashing),
-    readContent({ path, copy }, file, prefixDepth, visit),
+  const [sha256, { state, revision, keyspace }] = await allSettled([
+    verifyHash(file, options.hashing),
+    readContent({ path, copy }, file, options),
   ]);
   return {
     ...sizesOf(source, file),
@@ -74,7 +77,7 @@ export async function openSnapshot(
     ...(file.isRaw && { isRaw: true }),
     ...state,
     ...keyspace,
-    revision: Math.max(keyspace.revision, state.compactRevision),
+    revision,
   };
 }
 
@@ -91,10 +94,16 @@ export function peekSnapshot(source: SnapshotSource): PeekedSnapshot | undefined
     ...sizesOf(source, file),
     sha256: storedHash(file),
     ...state,
-    revision: Math.max(newest?.revision ?? 1, state.compactRevision),
+    revision: revisionOf(newest, state),
     ...(newest === undefined && { revisions: 0 }),
   };
 }
+
+/** An empty etcd is at revision 1, and a compaction can remove the newest record. */
+const revisionOf = (
+  newest: Pick<StoredRevision, 'revision'> | undefined,
+  { compactRevision }: Pick<SnapshotSummary, 'compactRevision'>,
+): number => Math.max(newest?.revision ?? 1, compactRevision);
 
 function sizesOf(source: SnapshotSource | string, { sizeBytes, database }: SnapshotFile) {
   const { path, copy } = sourceOf(source);
@@ -121,12 +130,15 @@ export async function requireUnchanged(
 async function readContent(
   source: SnapshotSource,
   file: SnapshotFile,
-  prefixDepth: number,
-  visit: OpenOptions['visit'],
+  { prefixDepth = usualPrefixDepth, visit, onRevision }: OpenOptions,
 ) {
   const state = readClusterState(file);
+  const [newest] = revisions(file);
+  const revision = revisionOf(newest, state);
+  onRevision?.(revision);
   const memberNames = state.members.map(({ name }) => name);
-  return { state, keyspace: await summarize(source, file, prefixDepth, memberNames, visit) };
+  const keyspace = await summarize(source, file, prefixDepth, memberNames, visit);
+  return { state, revision, keyspace };
 }
 
 async function summarize(
@@ -141,9 +153,7 @@ async function summarize(
   const roots: Buffer[] = [];
   const leases = readLeaseIds(file);
   let orphanedKeys = 0;
-  // An empty etcd is at revision 1.
   const sums = {
-    revision: 1,
     keys: 0,
     keyBytes: 0,
     valueBytes: 0,
@@ -151,17 +161,16 @@ async function summarize(
     revisions: 0,
     tombstones: 0,
   };
-  for (const stored of revisions(file)) {
-    visit?.(stored);
-    const { revision, isTombstone, isNewest, kv } = stored;
-    sums.revision = Math.max(sums.revision, revision);
+  const add = (stored: StoredRevision<Span>): void => {
+    visit?.(revisionWithViews(stored));
+    const { isTombstone, isNewest, kv } = stored;
     sums.revisions += 1;
     if (isTombstone) sums.tombstones += 1;
     else if (isNewest) {
       sums.keys += 1;
-      sums.keyBytes += kv.key.length;
-      sums.valueBytes += kv.value.length;
-      const sizeBytes = kv.key.length + kv.value.length;
+      sums.keyBytes += lengthOf(kv.key);
+      sums.valueBytes += lengthOf(kv.value);
+      const sizeBytes = lengthOf(kv.key) + lengthOf(kv.value);
       if (kv.lease !== 0n) sums.leasedKeys += 1;
       if (kv.lease !== 0n && !leases.has(kv.lease)) orphanedKeys += 1;
       prefixes.add(kv.key, sizeBytes);
@@ -169,6 +178,10 @@ async function summarize(
       const root = prefixIn(kv);
       if (root) roots.push(root);
     }
+  };
+  const next = revisionReader(file);
+  for (let stored = next(); stored !== undefined; stored = next()) {
+    add(stored);
     if (sums.revisions % revisionsPerTurn === 0) await breathe(); // Lets other work run, such as the renewal of leases.
   }
   const reader = roots.every(isUsualPrefix) ? kubernetes : await readerBelow(roots, source);
@@ -184,7 +197,9 @@ async function summarize(
 /** Reads the file again: custom prefixes of API servers are known only after the first pass. */
 async function readerBelow(roots: readonly Buffer[], source: SnapshotSource) {
   const kubernetes = kubernetesReader(roots);
-  await eachKey(storedPages(source), (kv) => kubernetes.add(kv));
+  await eachKey(storedPages(source), ({ key, value }) =>
+    kubernetes.add({ key: spanOf(key), value: spanOf(value) }),
+  );
   return kubernetes;
 }
 

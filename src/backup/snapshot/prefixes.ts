@@ -1,4 +1,6 @@
+import { type Span, viewOf } from '../../lib/span.ts';
 import { ownPrefix } from '../../record/history/whole-range.ts';
+import { recurringText } from './recurring-text.ts';
 
 interface Count {
   keys: number;
@@ -28,7 +30,7 @@ const mostCounted = 4096;
 export function prefixCounter(
   depth: number,
   only?: readonly string[],
-): { add(key: Buffer, sizeBytes: number): void; counts(): PrefixCounts } {
+): { add(key: Span, sizeBytes: number): void; counts(): PrefixCounts } {
   const all = { keys: 0, bytes: 0 };
   const totals = new Map((only ?? []).map((prefix) => [prefix, { prefix, keys: 0, bytes: 0 }]));
   const countedAt = Array.from({ length: depth }, (): number =>
@@ -44,11 +46,11 @@ export function prefixCounter(
   };
   /** By the longest prefix of a key, so that few keys have to be taken apart. */
   const known = new Map<string, readonly Count[]>();
-  const countsOf = (key: Buffer): readonly Count[] => {
-    const longest = key.toString('latin1', 0, prefixLength(key, depth));
+  const countsOf = (key: Span): readonly Count[] => {
+    const longest = recurringText(longestPrefix(key, depth));
     const found = known.get(longest);
     if (found) return found;
-    const totalsOfKey = prefixesOf(decoder.decode(key), depth).map(totalOf);
+    const totalsOfKey = prefixesOf(decoder.decode(viewOf(key)), depth).map(totalOf);
     const counts = [all, ...totalsOfKey.filter((count) => count !== undefined)];
     if (known.size < depth * mostCounted) known.set(longest, counts);
     return counts;
@@ -67,15 +69,15 @@ export function prefixCounter(
   };
 }
 
-/** Of the longest prefix with up to `depth` slashes. */
-function prefixLength(key: Buffer, depth: number): number {
-  let length = 0;
-  for (let at = 0, slashes = 0; at < key.length && slashes < depth; at += 1) {
-    if (key[at] !== slashByte) continue;
+/** With up to `depth` slashes. */
+function longestPrefix({ bytes, start, end }: Span, depth: number): Span {
+  let prefixEnd = start;
+  for (let at = start, slashes = 0; at < end && slashes < depth; at += 1) {
+    if (bytes[at] !== slashByte) continue;
     slashes += 1;
-    length = at + 1;
+    prefixEnd = at + 1;
   }
-  return length;
+  return { bytes, start, end: prefixEnd };
 }
 
 const slashByte = '/'.charCodeAt(0);

@@ -32,6 +32,8 @@ export interface DataComparison {
 export interface CompareOptions {
   /** A larger database is compared by pages, because writes wait while a member hashes it. */
   readonly mostHashedBytes?: number;
+  /** `countKeys` of the source at the revision of the backup, if it was asked already. */
+  readonly sourceCount?: Promise<number | string> | undefined;
   readonly signal?: AbortSignal;
 }
 
@@ -55,8 +57,10 @@ export async function compareData(
   );
   await using clients = new AsyncDisposableStack();
   // A member that was restarted no longer counts lost keys, so all are asked.
-  const asked = [source, ...alike.map(({ target }) => clients.use(openClient(target)))];
-  const counts = await Promise.all(asked.map((client) => countKeys(client, backup.revision)));
+  const counts = await Promise.all([
+    options.sourceCount ?? countKeys(source, backup.revision),
+    ...alike.map(({ target }) => countKeys(clients.use(openClient(target)), backup.revision)),
+  ]);
   // A proxy with a namespace counts only its own.
   const hasMore = members.length > 0 && typeof counts[0] === 'number' && counts[0] < backup.keys;
   if (hasMore && !(await isProxy(source)))
@@ -183,7 +187,7 @@ function neverCompared({
 }
 
 /** A string is why it did not count. */
-const countKeys = (client: EtcdClient, revision: number): Promise<number | string> =>
+export const countKeys = (client: EtcdClient, revision: number): Promise<number | string> =>
   openAdmin(client)
     .countKeys(revision)
     .catch((error: unknown) => (error instanceof EtcdError ? error.details : messageOf(error)));

@@ -6,12 +6,16 @@ import { openAdmin } from '../../etcd/admin.ts';
 import type { MemberStatus } from '../../etcd/admin-answers.ts';
 import type { EtcdClient } from '../../etcd/client.ts';
 import type { FoundCluster } from '../../etcd/find-members.ts';
-import type { Hashing } from '../snapshot/hashing.ts';
-import { openSnapshot, type SnapshotSummary } from '../snapshot/open-snapshot.ts';
+import { type OpenOptions, openSnapshot, type SnapshotSummary } from '../snapshot/open-snapshot.ts';
 import { drillVersion } from '../../lib/version.ts';
 import { eventually } from '../../lib/wait.ts';
 import { type Acknowledged, isCurrent } from './acknowledged.ts';
-import { compareData, type CompareOptions, type DataComparison } from './compare-data.ts';
+import {
+  compareData,
+  type CompareOptions,
+  countKeys,
+  type DataComparison,
+} from './compare-data.ts';
 import { manifestPath, type Manifest } from './manifest.ts';
 import { partPath } from './part-files.ts';
 import { nameFinally, writeAndRead, writeText } from './write-stream.ts';
@@ -30,7 +34,7 @@ export interface Backup {
   readonly isOfKubernetes?: true;
 }
 
-export interface BackupRequest extends CompareOptions {
+export interface BackupRequest extends Omit<CompareOptions, 'sourceCount'> {
   readonly source: EtcdClient;
   /** See `acknowledged`; undefined for a survivor, whose cluster has no leader to ask. */
   readonly known: Acknowledged | undefined;
@@ -66,15 +70,20 @@ export async function takeBackup(request: BackupRequest): Promise<Backup> {
   const part = partPath(folder, nameOf(takenAt, status.revision));
   const made = [part];
   try {
+    let sourceCount: CompareOptions['sourceCount'];
+    // The member counts its keys while the file is verified.
+    const onRevision = (revision: number): void => {
+      if (request.cluster) sourceCount = countKeys(source, revision);
+    };
     const summary = await writeAndRead(source, part, signal, (hashing) =>
-      readBack(source, part, hashing),
+      readBack(source, part, { hashing, onRevision }),
     );
     if (summary.revision < known.revision) throw lags(source, summary.revision, known);
     // A survivor may have the last copy, and the keys are not affected.
     if (request.known) await refuseAhead(source, status, summary);
     if (summary.alarms.some(({ alarm }) => alarm === 'CORRUPT')) throw corrupt(source);
     const comparison = request.cluster
-      ? await compareData(source, summary, request.cluster, request)
+      ? await compareData(source, summary, request.cluster, { ...request, sourceCount })
       : undefined;
     const file = nameOf(takenAt, summary.revision);
     const members = await membersIn(summary, source);
@@ -146,10 +155,10 @@ async function stateOf(source: EtcdClient): Promise<Acknowledged> {
 async function readBack(
   source: EtcdClient,
   part: string,
-  hashing: Hashing,
+  options: OpenOptions,
 ): Promise<SnapshotSummary> {
   try {
-    return await openSnapshot(part, { hashing });
+    return await openSnapshot(part, options);
   } catch (error) {
     const local = systemErrorOf(error);
     if (local !== undefined)

@@ -1,11 +1,12 @@
 import { expect, test } from 'vitest';
 import { kubernetesReader } from '../../../src/backup/snapshot/kubernetes.ts';
 import { kubernetesLines } from '../../../src/cli/backup/kubernetes-lines.ts';
+import { spanOf } from '../../../src/lib/span.ts';
 
 function read(stored: Readonly<Record<string, string>>, members: readonly string[] = []) {
   const reader = kubernetesReader();
   for (const [key, value] of Object.entries(stored))
-    reader.add({ key: Buffer.from(key), value: Buffer.from(value) });
+    reader.add({ key: spanOf(Buffer.from(key)), value: spanOf(Buffer.from(value)) });
   return reader.read(members);
 }
 

@@ -1,12 +1,13 @@
 import { expect, test } from 'vitest';
 import { prefixCounter } from '../../../src/backup/snapshot/prefixes.ts';
+import { spanOf } from '../../../src/lib/span.ts';
 
 const keysLike = (length: number, name: (index: number) => string): string[] =>
   Array.from({ length }, (_, index) => name(index));
 
 function counted(keys: readonly string[], only?: readonly string[]) {
   const counter = prefixCounter(3, only);
-  for (const key of keys) counter.add(Buffer.from(key), 2);
+  for (const key of keys) counter.add(spanOf(Buffer.from(key)), 2);
   return counter.counts();
 }
 

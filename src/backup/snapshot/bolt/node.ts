@@ -1,6 +1,7 @@
+import type { Span } from '../../../lib/span.ts';
 import { damaged } from '../damaged.ts';
 
-/** A page of a tree. Its items are views of the page. */
+/** A page of a tree. Its keys and items are parts of the page. */
 export interface BoltNode {
   readonly kind: 'branch' | 'leaf';
   /** 0 for an inline bucket. */
@@ -11,14 +12,14 @@ export interface BoltNode {
   /** The page number of a child; only for a branch. */
   child(index: number): number;
   /** The first key below a child, or the key of an item. */
-  key(index: number): Buffer;
+  key(index: number): Span;
   /** Only for a leaf. */
-  item(index: number): BoltItem;
+  item(index: number): BoltItem<Span>;
 }
 
-export interface BoltItem {
-  readonly key: Buffer;
-  readonly value: Buffer;
+export interface BoltItem<Bytes = Buffer> {
+  readonly key: Bytes;
+  readonly value: Bytes;
   readonly isBucket: boolean;
 }
 
@@ -37,6 +38,7 @@ export function parseNode(path: string, page: number, pages: number, bytes: Buff
     if (end <= bytes.length) return end;
     throw damaged(path, `item ${index} of page ${page} reaches beyond its page`);
   };
+  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
   return {
     kind: flags === branchFlag ? 'branch' : 'leaf',
     page,
@@ -46,18 +48,18 @@ export function parseNode(path: string, page: number, pages: number, bytes: Buff
     key(index) {
       const element = headBytes + index * elementBytes;
       const position = flags === branchFlag ? element : element + 4;
-      const start = element + bytes.readUInt32LE(position);
-      return bytes.subarray(start, inPage(index, start + bytes.readUInt32LE(position + 4)));
+      const start = element + view.getUint32(position, true);
+      return { bytes, start, end: inPage(index, start + view.getUint32(position + 4, true)) };
     },
     item(index) {
       const element = headBytes + index * elementBytes;
-      const start = element + bytes.readUInt32LE(element + 4);
-      const keyEnd = start + bytes.readUInt32LE(element + 8);
-      const end = inPage(index, keyEnd + bytes.readUInt32LE(element + 12));
+      const start = element + view.getUint32(element + 4, true);
+      const keyEnd = start + view.getUint32(element + 8, true);
+      const end = inPage(index, keyEnd + view.getUint32(element + 12, true));
       return {
-        key: bytes.subarray(start, keyEnd),
-        value: bytes.subarray(keyEnd, end),
-        isBucket: (bytes.readUInt32LE(element) & bucketFlag) !== 0,
+        key: { bytes, start, end: keyEnd },
+        value: { bytes, start: keyEnd, end },
+        isBucket: (view.getUint32(element, true) & bucketFlag) !== 0,
       };
     },
   };
