@@ -1,13 +1,15 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { converges } from '../../src/assertions/converges.ts';
 import { durable } from '../../src/assertions/durable.ts';
 import { membersAt, votersAt } from '../../src/facts/cluster.ts';
+import type { Operation } from '../../src/record/history/operation.ts';
 import { readHistory } from '../../src/record/history/read.ts';
 import { loadSpec } from '../../src/load/spec.ts';
 import { startClients } from '../../src/run/clients.ts';
+import { probePrefix, startProbe } from '../../src/run/create-stage.ts';
 import { openRecorder } from '../../src/run/recorder.ts';
 import { UndoStack } from '../../src/lib/undo-stack.ts';
 import { type Pods, startPods } from '../fixtures/docker/pods.ts';
@@ -24,6 +26,51 @@ afterAll(async () => {
   await pods?.[Symbol.asyncDispose]();
   rmSync(folder, { recursive: true });
 }, 60_000);
+
+const kindOf = ({ member, request }: Operation): string => {
+  const serializable = request.kind === 'range' && request.serializable === true;
+  return `${member} ${request.kind}${serializable ? ' serializable' : ''}`;
+};
+
+describe('a probe', { timeout: 30_000 }, () => {
+  test('sends puts, reads and serializable reads to each member, with separate client ids', async () => {
+    const recorded: Operation[] = [];
+    {
+      await using _ = startProbe(
+        pods.cluster.members,
+        () => performance.now(),
+        (operation) => recorded.push(operation),
+      );
+      // Each request twice. On a busy machine some get no answer in time.
+      const answered = (): string[] =>
+        recorded.filter(({ outcome }) => outcome.status === 'ok').map(kindOf);
+      const wanted = ['m1', 'm2', 'm3'].flatMap((name) => [
+        `${name} put`,
+        `${name} range`,
+        `${name} range serializable`,
+      ]);
+      await expect
+        .poll(
+          () => wanted.filter((kind) => answered().filter((each) => each === kind).length < 2),
+          {
+            timeout: 20_000,
+          },
+        )
+        .toEqual([]);
+      expect(new Set(recorded.map(kindOf)).size).toBe(wanted.length);
+    }
+    const count = recorded.length;
+    for (const { member, request } of recorded)
+      expect('key' in request && request.key).toBe(`${probePrefix}${member}`);
+    expect(new Set(recorded.map(({ client }) => client)).size).toBe(count);
+    const values = recorded.flatMap(({ request }) =>
+      request.kind === 'put' ? [request.value] : [],
+    );
+    expect(new Set(values).size).toBe(values.length);
+    await new Promise((resolve) => setTimeout(resolve, 700));
+    expect(recorded).toHaveLength(count); // no requests after disposal
+  });
+});
 
 test('clients, watches and the final read follow members that join and leave', async () => {
   const { cluster } = pods;
