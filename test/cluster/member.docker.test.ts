@@ -232,7 +232,7 @@ describe('a member', () => {
 });
 
 describe('membership changes', () => {
-  test('add and remove a learner, and leave no containers', async () => {
+  test('add a learner, record that it is one, remove it, and leave no containers', async () => {
     const learner = await pods.cluster.add({ learner: true });
     expect(learner.name).toBe('m4');
     await expect
@@ -241,6 +241,13 @@ describe('membership changes', () => {
     const listed = await member('m1').admin.memberList();
     expect(listed.filter((each) => each.isLearner)).toHaveLength(1);
     expect(pods.cluster.members.map(({ name }) => name)).toEqual(['m1', 'm2', 'm3', 'm4']);
+    const viewsOf = (name: string) =>
+      pods.events.filter((event) => event.type === 'view' && event.member === name);
+    // It may answer before it has read the member list.
+    await expect
+      .poll(() => viewsOf('m4'), { timeout: 30_000 })
+      .toContainEqual(expect.objectContaining({ learner: true }));
+    expect(viewsOf('m1')[0]).not.toHaveProperty('learner');
 
     const since = pods.events.length;
     await pods.cluster.remove(learner);

@@ -1,13 +1,15 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { faultKinds } from '../../src/faults/registry.ts';
 import { docker, faultRules, onEngine } from '../fixtures/docker/docker.ts';
 import { type Started, drill, startDrill } from '../fixtures/drill.ts';
 import { until } from '../fixtures/until.ts';
-import { keptCluster } from '../fixtures/docker/kept-cluster.ts';
 
 let run: string;
+let printed: string;
 beforeAll(async () => {
-  run = await keptCluster('by-hand', { mapper: false });
+  const up = await drill(['up', '--disks', '--set', 'electionMs=1500']);
+  expect(up.exitCode, up.stderr).toBe(0);
+  printed = up.stdout;
+  run = /down (\S+)/.exec(printed)?.[1] ?? '';
 });
 afterAll(async () => {
   await drill(['clean', run]);
@@ -34,10 +36,13 @@ async function injectPartition(): Promise<Started & { readonly fault: string }> 
   return { ...started, fault: held?.fault ?? '' };
 }
 
-test('`drill fault list` lists every fault', async () => {
-  const { stdout } = await drill(['fault', 'list', '--json']);
-  const names = (JSON.parse(stdout) as { name: string }[]).map(({ name }) => name);
-  expect(names).toEqual(faultKinds.map(({ name }) => name));
+test('`drill up` starts a cluster with the given settings, and its commands connect and inject a fault', async () => {
+  const lines = printed.split('\n').map((line) => line.slice('  Connect   '.length).split(' '));
+  const [, inside = [], fault = []] = lines;
+  const members = await docker(inside.slice(1));
+  expect(members.match(/started, m\d/g)).toHaveLength(3);
+  expect(await docker(['top', `drill-${run}-m1`])).toContain('--election-timeout=1500');
+  expect(await drill([...fault.slice(1), '--for', '1s'])).toMatchObject({ exitCode: 0 });
 });
 
 test('a dry run prints the commands and changes nothing', async () => {
@@ -123,10 +128,11 @@ test('rejects an unknown run, and suggests the nearest name', async () => {
   expect(stderr).toBe(`drill: There is no run \`${run}x\`: did you mean \`${run}\`?`);
 });
 
-test('a fault ends early, with nothing to revert, if its cluster is removed', async () => {
+test('`drill down` removes the cluster, and its fault ends early with nothing to revert', async () => {
   await using held = await injectPartition();
-  await drill(['down', run]);
+  expect(await drill(['down', run])).toMatchObject({ exitCode: 0, stdout: `removed ${run}` });
   const { exitCode, stderr } = await held.ended;
   expect(stderr).toContain(`Run ${run} was removed. Nothing is left to revert.`);
   expect(exitCode).toBe(2);
+  expect(await onEngine(run)).toEqual([]);
 });

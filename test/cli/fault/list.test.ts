@@ -2,8 +2,15 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { faultsOnHost } from '../../../src/cluster/external/list-faults.ts';
+import { faultKinds } from '../../../src/faults/registry.ts';
 import { drillHere } from '../../fixtures/drill.ts';
 import { temporaryFolder } from '../../fixtures/snapshots.ts';
+
+test('lists every kind of fault', async () => {
+  const { stdout } = await drillHere(['fault', 'list', '--json']);
+  const names = (JSON.parse(stdout) as { name: string }[]).map(({ name }) => name);
+  expect(names).toEqual(faultKinds.map(({ name }) => name));
+});
 
 test('lists the faults on the members in a cluster file', async () => {
   using folder = temporaryFolder();

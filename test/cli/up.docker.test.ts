@@ -1,25 +1,9 @@
 import { expect, test } from 'vitest';
 import { docker, onEngine } from '../fixtures/docker/docker.ts';
-import { drill, startDrill } from '../fixtures/drill.ts';
+import { startDrill } from '../fixtures/drill.ts';
 import { until } from '../fixtures/until.ts';
 
 const runIn = (printed: string): string => /\bup-\d{8}-\d{6}-[0-9a-f]{4}/.exec(printed)?.[0] ?? '';
-
-test('`drill up` starts a cluster that takes requests and faults, and `drill down` removes it', async () => {
-  const { exitCode, stdout } = await drill(['up', '--disks', '--set', 'electionMs=1500']);
-  expect(exitCode).toBe(0);
-  const run = runIn(stdout);
-  const lines = stdout.split('\n').map((line) => line.slice('  Connect   '.length).split(' '));
-  const [, inside = [], fault = []] = lines;
-  const members = await docker(inside.slice(1));
-  expect(members.match(/started, m\d/g)).toHaveLength(3);
-  expect(await docker(['top', `drill-${run}-m1`])).toContain('--election-timeout=1500');
-
-  const inject = [...fault.slice(1), '--for', '1s'];
-  expect(await drill(inject)).toMatchObject({ exitCode: 0 });
-  expect(await drill(['down', run])).toMatchObject({ exitCode: 0, stdout: `removed ${run}` });
-  expect(await onEngine(run)).toEqual([]);
-});
 
 test('`drill up` leaves nothing behind if it is interrupted', async () => {
   // Without a leader for 50 s, the start cannot end before the interrupt.
