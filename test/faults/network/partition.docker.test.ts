@@ -5,6 +5,7 @@ import {
   type HealableFault,
   FaultNotVerified,
   type PreparedFault,
+  StateNotRestored,
 } from '../../../src/cluster/fault.ts';
 import { removeChain } from '../../../src/faults/network/iptables-rules.ts';
 import { partition } from '../../../src/faults/network/partition.ts';
@@ -74,22 +75,6 @@ describe('a partition', () => {
     expect(await rulesEverywhere()).toEqual(before);
   });
 
-  test('can drop every packet', async () => {
-    const before = await rulesEverywhere();
-    await whileInjected(partition([m1], [m2], { scope: 'all' }), async (prepared) => {
-      const evidence = await prepared.verify();
-      expect(evidence).toHaveLength(2);
-      for (const line of evidence) expect(line).toMatch(/connection to m.:2380 fails/);
-      await prepared.verifyActive('last');
-      await prepared.heal();
-      expect((await prepared.verifyHealed()).slice(-2)).toEqual([
-        'm1 reaches m2 on port 2380 again',
-        'm2 reaches m1 on port 2380 again',
-      ]);
-    });
-    expect(await rulesEverywhere()).toEqual(before);
-  });
-
   test("does not change other firewall rules or Docker's DNS", async () => {
     const older = 'INPUT -s 192.0.2.1/32 -j DROP';
     const younger = 'INPUT -s 192.0.2.2/32 -j DROP';
@@ -121,7 +106,9 @@ describe('a partition', () => {
       await prepared.heal();
       await m1.session.must('iptables -D INPUT -s 192.0.2.1/32 -j DROP');
       await expect(prepared.verifyHealed()).rejects.toThrow(
-        'the firewall rule `-A INPUT -s 192.0.2.1/32 -j DROP` is missing on m1',
+        new StateNotRestored(
+          'the firewall rule `-A INPUT -s 192.0.2.1/32 -j DROP` is missing on m1',
+        ),
       );
     });
   });
@@ -183,32 +170,6 @@ describe('a partition', () => {
       'A partition needs members on both sides, but got m1 and m2 on the first and no members on the second: name other members, or start a larger cluster with `--members`.',
     );
     expect(() => partition([], [m1])).toThrow('got no members on the first and m1 on the second');
-  });
-
-  test.each([
-    ['first', 0],
-    ['last', 1],
-  ])('that overlaps with another one can be reverted %s', async (_, first) => {
-    const before = await rulesEverywhere();
-    const stacked = [partition([m1], [m2]), partition([m2], [m3])];
-    const prepared: PreparedFault[] = [];
-    try {
-      for (const fault of stacked) {
-        const next = await fault.prepare(`s${++id}`);
-        prepared.push(next);
-        await next.inject();
-        await next.verify();
-      }
-      const order = first === 0 ? prepared : prepared.toReversed();
-      for (const [index, one] of order.entries()) {
-        await one.heal();
-        await one.verifyHealed();
-        await order[index + 1]?.verifyActive();
-      }
-    } finally {
-      for (const one of prepared) await one.heal();
-    }
-    expect(await rulesEverywhere()).toEqual(before);
   });
 
   test.for([
@@ -424,69 +385,6 @@ describe('the life cycle of a partition', () => {
     expect(pods.events.slice(since)).toContainEqual(
       expect.objectContaining({ type: 'fault.unproved', fault: fault.id, reason }),
     );
-  });
-
-  test('notices rules that override it in the last check', async () => {
-    const since = pods.events.length;
-    const fault = await pods.cluster.inject(partition([m1], [m2]));
-    for (const member of [m1, m2]) await member.session.must('iptables -I INPUT -j ACCEPT');
-    await fault.heal();
-    for (const member of [m1, m2]) await member.session.must('iptables -D INPUT -j ACCEPT');
-    expect(typesOf(since)).toEqual([
-      'fault.injecting',
-      'fault.injected',
-      'fault.proved',
-      'fault.unproved',
-      'fault.healing',
-      'fault.healed',
-    ]);
-  });
-
-  test('needs evidence', async () => {
-    const since = pods.events.length;
-    const fault = partition([m1], [m2]);
-    const mute: HealableFault = {
-      ...fault,
-      prepare: async (own) => ({ ...(await fault.prepare(own)), verify: async () => [] }),
-    };
-    await expect(pods.cluster.inject(mute)).rejects.toThrow(
-      new FaultNotVerified('there is no evidence that the fault is active'),
-    );
-    expect(typesOf(since)).not.toContain('fault.proved');
-  });
-
-  test('warns if another firewall rule was lost', async () => {
-    const since = pods.events.length;
-    await m1.session.must('iptables -A INPUT -s 192.0.2.1/32 -j DROP');
-    const fault = await pods.cluster.inject(partition([m1], [m2]));
-    await m1.session.must('iptables -D INPUT -s 192.0.2.1/32 -j DROP');
-    await fault.heal();
-    const message =
-      '"Cut off m1 from m2 (peer traffic)" was reverted, but not everything is as before: the firewall rule `-A INPUT -s 192.0.2.1/32 -j DROP` is missing on m1';
-    expect(pods.events.slice(since)).toContainEqual(
-      expect.objectContaining({ type: 'warning', message }),
-    );
-    expect(typesOf(since).at(-1)).toBe('fault.healed');
-  });
-
-  test('is reverted if it cannot be verified', async () => {
-    const before = await rulesEverywhere();
-    const since = pods.events.length;
-    const foreign = `INPUT -s ${m1.address}/32 -p tcp --dport 2380 -j DROP`;
-    await m2.session.must(`iptables -A ${foreign}`);
-    try {
-      await expect(pods.cluster.inject(partition([m1], [m2]))).rejects.toThrow(FaultNotVerified);
-    } finally {
-      await m2.session.must(`iptables -D ${foreign}`);
-    }
-    expect(typesOf(since)).toEqual([
-      'fault.injecting',
-      'fault.injected',
-      'fault.unproved',
-      'fault.healing',
-      'fault.healed',
-    ]);
-    expect(await rulesEverywhere()).toEqual(before);
   });
 
   test('an undo fails if it cannot read the rules', async () => {

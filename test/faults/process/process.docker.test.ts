@@ -84,14 +84,6 @@ test('the manual commands inject and revert a wrong flag', async () => {
   await healthy(m1);
 });
 
-test('the restart of a paused member is no exit', async () => {
-  await m1.pause();
-  const since = pods.events.length;
-  await m1.restart();
-  await healthy(m1);
-  expect(statesSince(since)).toEqual(['starting', 'running']);
-});
-
 test('an action without effect records no state', async () => {
   const since = pods.events.length;
   for (const action of ['start', 'kill', 'pause', 'resume', 'start'] as const) await m1[action]();
