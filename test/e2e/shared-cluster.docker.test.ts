@@ -5,14 +5,16 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
+import { connectEngine } from '../../src/docker/connect-engine.ts';
 import { type EtcdClient, openClient } from '../../src/etcd/client.ts';
 import { advisedIn } from '../fixtures/advised-in.ts';
 import { docker, onEngine } from '../fixtures/docker/docker.ts';
+import { etcdOf } from '../fixtures/docker/pods.ts';
 import { drill, endingWithReasons, startDrill, startRun } from '../fixtures/drill.ts';
 import { startOtherApplication } from '../fixtures/other-application.ts';
 import { passedUnlessStalled } from '../fixtures/passed-unless-stalled.ts';
 import { temporaryFolder } from '../fixtures/snapshots.ts';
-import { until } from '../fixtures/until.ts';
+import { until, untilSlowly } from '../fixtures/until.ts';
 
 const project = `drill-staging-${process.pid}`;
 /** 10 s, and as long again for a busy machine. */
@@ -24,8 +26,7 @@ const containers = names.map((name) => `${project}-${name}-1`);
 
 /** A cluster as Docker Compose starts it, with a restart policy. drill does not know it. */
 async function startStaging(): Promise<void> {
-  const label = 'label=io.etcd-drill.version=3.7.5';
-  const [image = ''] = (await docker(['images', '-q', '--filter', label])).split('\n');
+  const { reference: image } = await etcdOf(await connectEngine({ env: process.env }), '3.7.5');
   await docker(['network', 'create', project]);
   const peers = names.map((name) => `${memberName(name)}=http://${name}:2380`).join(',');
   for (const [index, name] of names.entries()) {
@@ -88,7 +89,7 @@ test('drills break a running cluster, while another application loses nothing', 
   const taken = await drill(advisedIn(unsaved.stderr));
   expect(taken.exitCode, taken.stderr).toBe(0);
 
-  const other = startOtherApplication(clients);
+  const other = startOtherApplication(clients, 10);
   await using run = await startRun(['partition', '--short', ...on, '--backup', folder.path]);
   await run.event('cluster.started', 60_000);
   // etcd logs a request that it cannot apply.
@@ -105,7 +106,7 @@ test('drills break a running cluster, while another application loses nothing', 
   const { acknowledged, lost, foreign } = await other.stop();
   expect(acknowledged).toBeGreaterThan(100);
   expect({ lost, foreign }).toEqual({ lost: [], foreign: [] });
-  expect((await onEngine()).filter((line) => line.includes('-net-'))).toEqual([]);
+  expect((await onEngine(run.name)).filter((line) => line.includes('-net-'))).toEqual([]);
 });
 
 test('a cluster behind client ports needs no Docker', async () => {
@@ -152,12 +153,12 @@ test('a killed member starts again after `kill -9` of drill', async () => {
   run.signal('SIGCONT');
   await run.event('stall', 10_000);
   run.signal('SIGKILL');
-  await until(
+  await untilSlowly(
     'all members to run',
     healsWithinMs,
     async () => (await running()) === 3 || undefined,
   );
-  await until(
+  await untilSlowly(
     'the mark of the stop to be removed',
     healsWithinMs,
     async () =>
@@ -222,7 +223,7 @@ async function endsBy(way: string): Promise<void> {
   writeFileSync(path, `${plan}${hasNoData ? condition : ''}`);
   await using day = startDrill(['gameday', 'run', path, '--output', output]);
   // The lock of a day that was killed lasts for 10 s.
-  await until('a member to stop', 90_000, async () => {
+  await untilSlowly('a member to stop', 90_000, async () => {
     if (!day.running()) throw new Error(JSON.stringify(await day.ended));
     return (await running()) === 2 || undefined;
   });
@@ -230,7 +231,7 @@ async function endsBy(way: string): Promise<void> {
     expect((await drill(['gameday', 'stop', '--output', output])).exitCode).toBe(0);
   else if (hasNoData) status = 500;
   else day.signal(way === 'Ctrl-C' ? 'SIGINT' : 'SIGKILL');
-  await until(
+  await untilSlowly(
     'all members to run',
     healsWithinMs,
     async () => (await running()) === 3 || undefined,

@@ -6,7 +6,7 @@ import { listRuns } from '../../src/cluster/started/list-runs.ts';
 import { connectEngine } from '../../src/docker/connect-engine.ts';
 import { docker, faultRules, onEngine } from '../fixtures/docker/docker.ts';
 import { drill, startRun, type Run } from '../fixtures/drill.ts';
-import { until } from '../fixtures/until.ts';
+import { until, untilSlowly } from '../fixtures/until.ts';
 
 /** 10 s, and as long again for a busy machine. */
 const healsWithinMs = 20_000;
@@ -34,10 +34,14 @@ describe('`kill -9` of the runner during a fault', () => {
     expect(held.every((rules) => rules.length > 0)).toBe(true);
     run.signal('SIGKILL');
     await run.ended;
-    await until('a namespace of every member without rules of drill', healsWithinMs, async () => {
-      const rules = await Promise.all(sidecars().map(faultRules));
-      return rules.flat().length === 0 ? true : undefined;
-    });
+    await untilSlowly(
+      'a namespace of every member without rules of drill',
+      healsWithinMs,
+      async () => {
+        const rules = await Promise.all(sidecars().map(faultRules));
+        return rules.flat().length === 0 ? true : undefined;
+      },
+    );
   });
 
   test('the report says that drill was killed', async () => {

@@ -33,7 +33,8 @@ const runs: string[] = [];
 beforeAll(async () => {
   observer = await startObserver(await ensureToolbox({ engine, announce: silently }));
   mapper = observer.host.includes('device-mapper');
-  for (let index = 0; index < clusters[hostOf(engine)]; index++)
+  const count = Math.min(clusters[hostOf(engine)], tried.length);
+  for (let index = 0; index < count; index++)
     runs.push(await keptCluster(`table${index}`, { mapper }));
 });
 afterAll(async () => {
