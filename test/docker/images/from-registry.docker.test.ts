@@ -127,7 +127,7 @@ test('names the packages for a bootstrap where it may not install them', async (
 
 const noMmdebstrap = () => Promise.reject(new Error('not root'));
 
-test('keeps the pinned digest if the tag moves', async () => {
+test('keeps the pinned digest if the tag moves', { tags: ['long'] }, async () => {
   const first = await push('moving', '3.7.5');
   const image = await resolve(`registry:${repository}:moving`);
   const second = await push('moving', '3.4.23');
@@ -135,7 +135,7 @@ test('keeps the pinned digest if the tag moves', async () => {
   const { RepoDigests: digests } = await engine.docker.getImage(image.reference).inspect();
   expect(digests).toContain(`${repository}@${first}`);
   await remove(image.reference);
-}, 60_000);
+});
 
 test('rejects an unknown tag and an unreachable registry', async () => {
   await expect(resolve(`registry:${repository}:nosuch`)).rejects.toThrow(

@@ -81,6 +81,35 @@ const seen = {
   rate: /^m1 → m2: \d+ kbit\/s \(before: \d+\); tbf handled [1-9]\d* packets$/,
 };
 
+async function combine(order: (all: PreparedFault[]) => PreparedFault[]): Promise<void> {
+  const before = await tracesEverywhere();
+  const prepared: PreparedFault[] = [];
+  try {
+    for (const fault of [
+      delay([m1], [m2], { delay: 80 }),
+      bandwidth([m1], [m2], { kbit: 1000 }),
+      partition([m1], [m2], { heal: 'natural' }),
+      loss([m1], [m3], { percent: 50 }),
+      delay([m2], [m1], { delay: 80 }),
+    ]) {
+      const next = await fault.prepare(`s${++id}`);
+      prepared.push(next);
+      await next.inject();
+      await next.verify();
+    }
+    const ordered = order(prepared);
+    for (const [index, one] of ordered.entries()) {
+      await one.verifyActive('last');
+      await one.heal();
+      await one.verifyHealed();
+      for (const other of ordered.slice(index + 1)) await other.verifyActive();
+    }
+  } finally {
+    for (const one of prepared) await one.heal();
+  }
+  expect(await tracesEverywhere()).toEqual(before);
+}
+
 describe('shaping', () => {
   test.each([
     [
@@ -138,37 +167,11 @@ describe('shaping', () => {
     });
   });
 
-  test.each([
-    ['first', (all: PreparedFault[]) => all],
-    ['last', (all: PreparedFault[]) => all.toReversed()],
-  ])('can be combined with other faults, and reverted in any order: %s first', async (_, order) => {
-    const before = await tracesEverywhere();
-    const prepared: PreparedFault[] = [];
-    try {
-      for (const fault of [
-        delay([m1], [m2], { delay: 80 }),
-        bandwidth([m1], [m2], { kbit: 1000 }),
-        partition([m1], [m2], { heal: 'natural' }),
-        loss([m1], [m3], { percent: 50 }),
-        delay([m2], [m1], { delay: 80 }),
-      ]) {
-        const next = await fault.prepare(`s${++id}`);
-        prepared.push(next);
-        await next.inject();
-        await next.verify();
-      }
-      const ordered = order(prepared);
-      for (const [index, one] of ordered.entries()) {
-        await one.verifyActive('last');
-        await one.heal();
-        await one.verifyHealed();
-        for (const other of ordered.slice(index + 1)) await other.verifyActive();
-      }
-    } finally {
-      for (const one of prepared) await one.heal();
-    }
-    expect(await tracesEverywhere()).toEqual(before);
-  });
+  const combined = 'can be combined with other faults, and reverted in any order';
+  test(`${combined}: the oldest first`, () => combine((all) => all));
+  test(`${combined}: the newest first`, { tags: ['long'] }, () =>
+    combine((all) => all.toReversed()),
+  );
 
   test('does not miss the qdisc of an earlier fault that was reverted first', async () => {
     await whileInjected(bandwidth([m1], [m2], { kbit: 1000 }), async (first) => {
