@@ -9,6 +9,17 @@ const everyImage = 'test/fixtures/docker/every-image.ts';
 const mainDrill = 'test/e2e/partition.docker.test.ts';
 const tags = [{ name: 'long', description: 'A slow variant, which only `npm run test:all` runs.' }];
 
+/** Most tests wait for much of their time, so there is work for more workers than processors. */
+const maxWorkers = Math.min(Math.ceil(1.5 * availableParallelism()), 8);
+/** The projects with these settings share one queue, so that no processor waits for the last file of a project. */
+const inOneQueue = {
+  pool: 'forks',
+  // A fresh process would load the sources again for each file, which takes two seconds.
+  isolate: false,
+  maxWorkers,
+  sequence: { groupOrder: 0 },
+} as const;
+
 /** `npm run test:fast` runs `unit`, `npm test` also `main` and `e2e`, and `npm run test:all` everything. */
 export default defineConfig({
   test: {
@@ -29,15 +40,10 @@ export default defineConfig({
           ],
           // A test that needs an engine fails here, whatever the machine has.
           env: { DOCKER_HOST: 'tcp://127.0.0.1:1', DRILL_COMMAND: 'drill', CI: '' },
-          pool: 'forks',
-          // A fresh process per file would take most of the time.
-          isolate: false,
-          // Several tests wait for seconds, so there is work for more workers than processors.
-          maxWorkers: Math.ceil(1.5 * availableParallelism()),
+          ...inOneQueue,
           // Many start `drill` or a browser, which takes seconds on a busy machine.
           testTimeout: 60_000,
           hookTimeout: 60_000,
-          sequence: { groupOrder: 0 },
         },
       },
       {
@@ -49,26 +55,24 @@ export default defineConfig({
           pool: 'forks',
           testTimeout: 180_000,
           hookTimeout: 120_000,
-          sequence: { groupOrder: 4 },
+          sequence: { groupOrder: 2 },
         },
       },
       {
-        // The other main paths: the real command on real clusters, two at a time.
+        // The other main paths: the real command on real clusters.
         test: {
           name: 'e2e',
           include: ['test/e2e/**/*.docker.test.ts'],
           exclude: [mainDrill],
           tags,
           globalSetup: [nothingLeft],
-          pool: 'forks',
-          maxWorkers: 2,
+          ...inOneQueue,
           testTimeout: 180_000,
           hookTimeout: 120_000,
-          sequence: { groupOrder: 1 },
         },
       },
       {
-        // Parts of drill, and special paths of its commands, each on containers of its own, two files at a time.
+        // Parts of drill, and special paths of its commands, each on containers of its own.
         test: {
           name: 'docker',
           include: [needsDocker],
@@ -81,11 +85,9 @@ export default defineConfig({
           ],
           tags,
           globalSetup: [everyImage, nothingLeft],
-          pool: 'forks',
-          maxWorkers: 2,
+          ...inOneQueue,
           testTimeout: 180_000,
           hookTimeout: 120_000,
-          sequence: { groupOrder: 2 },
         },
       },
       {
@@ -96,7 +98,7 @@ export default defineConfig({
           globalSetup: [nothingLeft],
           pool: 'forks',
           testTimeout: 600_000,
-          sequence: { groupOrder: 5 },
+          sequence: { groupOrder: 3 },
         },
       },
       {
@@ -108,7 +110,7 @@ export default defineConfig({
           pool: 'forks',
           maxWorkers: 1,
           testTimeout: 900_000,
-          sequence: { groupOrder: 6 },
+          sequence: { groupOrder: 4 },
         },
       },
       {
@@ -122,7 +124,7 @@ export default defineConfig({
           maxConcurrency: 2,
           testTimeout: 180_000,
           hookTimeout: 120_000,
-          sequence: { groupOrder: 3 },
+          sequence: { groupOrder: 1 },
         },
       },
       {
@@ -131,11 +133,8 @@ export default defineConfig({
           name: 'table',
           include: ['test/table/**/*.docker.test.ts'],
           globalSetup: [nothingLeft],
-          pool: 'forks',
-          // In a turn with the parts, so that no processor waits for the last cells.
-          maxWorkers: 2,
+          ...inOneQueue,
           hookTimeout: 300_000,
-          sequence: { groupOrder: 2 },
         },
       },
     ],
