@@ -7,12 +7,21 @@ import { rpc } from '../../src/etcd/rpc.ts';
 const text = (bytes: number) => (): Buffer =>
   Buffer.from(`k8s\0${randomBytes(bytes / 2 - 2).toString('hex')}`);
 
+/** How many times as long as the programs of etcd drill may take. */
+const goals = { backup: 1.2, restore: 1.3 };
+
 /** A million large values would fit into no etcd, so there is one for every hundred keys of the others. */
 export const kinds = {
-  '1kb': { title: '1 KB', share: 1, perTxn: 128, value: text(1000) },
-  small: { title: '32 bytes', share: 1, perTxn: 128, value: text(32) },
-  large: { title: '100 KB', share: 0.01, perTxn: 10, value: text(100_000) },
-  binary: { title: '1 KB, binary', share: 1, perTxn: 128, value: () => randomBytes(1000) },
+  '1kb': { title: '1 KB', share: 1, perTxn: 128, value: text(1000), goals },
+  small: {
+    title: '32 bytes',
+    share: 1,
+    perTxn: 128,
+    value: text(32),
+    goals: { backup: 2, restore: 2 },
+  },
+  large: { title: '100 KB', share: 0.01, perTxn: 10, value: text(100_000), goals },
+  binary: { title: '1 KB, binary', share: 1, perTxn: 128, value: () => randomBytes(1000), goals },
 } as const;
 export type Kind = (typeof kinds)[keyof typeof kinds];
 

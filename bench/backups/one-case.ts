@@ -15,6 +15,7 @@ export const allRows = [...quickRows, 'restore-verify', 'rehearse', 'list', 'wri
 interface Setting extends Programs {
   readonly folder: string;
   readonly addresses: Addresses;
+  readonly goals: Kind['goals'];
 }
 
 /** Fills a member, and measures these rows. */
@@ -29,7 +30,7 @@ export async function* measureCase(
     client: `127.0.0.1:${await freePort()}`,
     peer: `127.0.0.1:${await freePort()}`,
   };
-  const setting = { ...programs, folder: folder.path, addresses };
+  const setting = { ...programs, folder: folder.path, addresses, goals: kind.goals };
   const start = () => startMember(programs.etcd, join(folder.path, 'data'), addresses);
   let revision: number;
   {
@@ -51,11 +52,11 @@ export async function* measureCase(
   yield await writeBackRow(programs, member, revision);
 }
 
-async function backupRow({ drill, etcdctl, folder, addresses }: Setting): Promise<Row> {
+async function backupRow({ drill, etcdctl, folder, addresses, goals }: Setting): Promise<Row> {
   const from = `--endpoints=${addresses.client}`;
   const other = await measure([etcdctl, from, 'snapshot', 'save', join(folder, 'saved.db')]);
   const own = await measure([...drill, 'backup', from, '--to', join(folder, 'backups')]);
-  return timeRow('backup / etcdctl snapshot save', own, other, 1.2);
+  return timeRow('backup / etcdctl snapshot save', own, other, goals.backup);
 }
 
 async function verifyRow({ drill, etcdutl }: Setting, file: string): Promise<Row> {
@@ -67,13 +68,13 @@ async function verifyRow({ drill, etcdutl }: Setting, file: string): Promise<Row
 const bump = '--bump-revision=1000000000';
 const token = '--token=drill-bench';
 
-async function restoreRow({ drill, etcdutl, folder, addresses }: Setting, file: string) {
+async function restoreRow({ drill, etcdutl, folder, addresses, goals }: Setting, file: string) {
   const usual = [`--data-dir=${join(folder, 'usual')}`, bump, '--mark-compacted'];
   const other = await measure([etcdutl, 'snapshot', 'restore', file, ...usual]);
   const member = `--member=m1=http://${addresses.peer}=${join(folder, 'restored')}`;
   const words = [member, bump, token, `--etcdutl=${etcdutl}`, '--yes'];
   const own = await measure([...drill, 'restore', file, ...words]);
-  return timeRow('restore / etcdutl snapshot restore', own, other, 1.3);
+  return timeRow('restore / etcdutl snapshot restore', own, other, goals.restore);
 }
 
 async function restoreVerifyRow(setting: Setting, file: string): Promise<Row> {
