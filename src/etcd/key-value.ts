@@ -1,4 +1,4 @@
-import { lengthOf, type Span, spanOf, viewOf } from '../lib/span.ts';
+import { lengthOf, type Span, spanAt, spanOf, viewOf } from '../lib/span.ts';
 
 /** etcd's `mvccpb.KeyValue`, decoded by hand, because the generated decoder is three times slower. */
 export interface StoredKeyValue<Bytes = Buffer> {
@@ -12,7 +12,8 @@ export interface StoredKeyValue<Bytes = Buffer> {
 }
 
 /** Returns `undefined` for an invalid message. Key and value are parts of it. */
-export function decodeKeyValue({ bytes, start, end }: Span): StoredKeyValue<Span> | undefined {
+export function decodeKeyValue(message: Span): StoredKeyValue<Span> | undefined {
+  const { bytes, start, end } = message;
   const kv = { key: none, value: none, createRevision: 0, modRevision: 0, version: 0, lease: 0n };
   for (let at = start; at < end;) {
     const tag = bytes[at++] ?? 0;
@@ -25,11 +26,11 @@ export function decodeKeyValue({ bytes, start, end }: Span): StoredKeyValue<Span
     if (number === undefined) return undefined;
     const next = type === varintType ? number.next : number.next + number.value;
     if (next > end) return undefined;
-    if (field === 1) kv.key = { bytes, start: number.next, end: next };
+    if (field === 1) kv.key = spanAt(message, number.next, next);
     else if (field === 2) kv.createRevision = number.value;
     else if (field === 3) kv.modRevision = number.value;
     else if (field === 4) kv.version = number.value;
-    else if (field === 5) kv.value = { bytes, start: number.next, end: next };
+    else if (field === 5) kv.value = spanAt(message, number.next, next);
     else if (field === 6) kv.lease = bigVarint(bytes.subarray(at, next));
     at = next;
   }
@@ -45,9 +46,9 @@ export const withViews = (kv: StoredKeyValue<Span>): StoredKeyValue => ({
   lease: kv.lease,
 });
 
-/** Decodes a part of an answer. Key and value are views of `bytes`. */
-export function sentKeyValue(bytes: Buffer): StoredKeyValue {
-  const kv = decodeKeyValue(spanOf(bytes));
+/** Decodes a part of an answer. Key and value are views of it. */
+export function sentKeyValue(message: Span): StoredKeyValue {
+  const kv = decodeKeyValue(message);
   if (kv === undefined) throw new Error('etcd sent a key that cannot be decoded');
   return withViews(kv);
 }

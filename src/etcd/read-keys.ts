@@ -1,5 +1,6 @@
 import { setImmediate as requestSent } from 'node:timers/promises';
 import { fromBinary } from '@bufbuild/protobuf';
+import { spanAt, spanOf } from '../lib/span.ts';
 import { toHex } from './admin-answers.ts';
 import type { EtcdClient } from './client.ts';
 import { isTooLarge } from './error.ts';
@@ -139,11 +140,12 @@ async function range(
   // A single value may have any size.
   const mostBytes = limit > 1 ? mostPageBytes : undefined;
   const message = await undecodedRpc(client, KV.method.range, request, pageWithinMs, mostBytes);
+  const whole = spanOf(message);
   const kvs: StoredKeyValue[] = [];
   const rest: Buffer[] = [];
   for (const field of fieldsOf(message)) {
     if (field.number === RangeResponseSchema.field.kvs.number)
-      kvs.push(sentKeyValue(message.subarray(field.from, field.to)));
+      kvs.push(sentKeyValue(spanAt(whole, field.from, field.to)));
     else rest.push(message.subarray(field.begin, field.to));
   }
   return { ...fromBinary(RangeResponseSchema, Buffer.concat(rest)), kvs };

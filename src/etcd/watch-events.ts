@@ -3,6 +3,7 @@ import { acquireAuthorized } from './authorized-call.ts';
 import type { EtcdClient } from './client.ts';
 import { fieldsOf } from './fields.ts';
 import { fieldReader } from './frames.ts';
+import { spanAt, spanOf } from '../lib/span.ts';
 import { sentKeyValue, type StoredKeyValue } from './key-value.ts';
 import { pathOf } from './method.ts';
 import {
@@ -72,13 +73,14 @@ function answerReader(handlers: Handlers): (chunk: Buffer) => void {
 
 function eventIn(message: Buffer): SentEvent {
   const { field } = EventSchema;
+  const whole = spanOf(message);
   let isPut = true;
   let kv: StoredKeyValue | undefined;
   let prev: StoredKeyValue | undefined;
   for (const { number, from, to } of fieldsOf(message)) {
     if (number === field.type.number) isPut = message[from] === Event_EventType.PUT;
-    else if (number === field.kv.number) kv = sentKeyValue(message.subarray(from, to));
-    else if (number === field.prevKv.number) prev = sentKeyValue(message.subarray(from, to));
+    else if (number === field.kv.number) kv = sentKeyValue(spanAt(whole, from, to));
+    else if (number === field.prevKv.number) prev = sentKeyValue(spanAt(whole, from, to));
   }
   if (kv === undefined) throw new Error('etcd sent a watch event without a key');
   return { isPut, kv, prev };

@@ -1,11 +1,26 @@
 /** A part of a buffer. It is several times cheaper to make than a view, which matters for millions of small records. */
 export interface Span {
   readonly bytes: Buffer;
+  /** The same bytes, to read four at a time. */
+  readonly words: DataView;
   readonly start: number;
   readonly end: number;
 }
 
-export const spanOf = (bytes: Buffer): Span => ({ bytes, start: 0, end: bytes.length });
+export const spanOf = (bytes: Buffer): Span => ({
+  bytes,
+  words: new DataView(bytes.buffer, bytes.byteOffset, bytes.length),
+  start: 0,
+  end: bytes.length,
+});
+
+/** Another span of the same buffer. */
+export const spanAt = ({ bytes, words }: Span, start: number, end: number): Span => ({
+  bytes,
+  words,
+  start,
+  end,
+});
 
 export const viewOf = ({ bytes, start, end }: Span): Buffer => bytes.subarray(start, end);
 
@@ -25,7 +40,13 @@ export function startsWith({ bytes, start, end }: Span, part: Uint8Array, at = 0
 /** Like `Buffer.compare`, but only the sign counts. */
 export function compare(one: Span, other: Span): number {
   const shared = Math.min(lengthOf(one), lengthOf(other));
-  for (let at = 0; at < shared; at += 1) {
+  let at = 0;
+  while (
+    at + 4 <= shared &&
+    one.words.getInt32(one.start + at) === other.words.getInt32(other.start + at)
+  )
+    at += 4;
+  for (; at < shared; at += 1) {
     const difference = (one.bytes[one.start + at] ?? 0) - (other.bytes[other.start + at] ?? 0);
     if (difference !== 0) return difference;
   }

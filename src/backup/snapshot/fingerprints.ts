@@ -22,11 +22,19 @@ export function fingerprint(
   return hashOf(ints, length);
 }
 
-/** The same for a name alone, without a view of it. */
-export function fingerprintOfName({ bytes: source, start, end }: Span): Fingerprint {
+/** For a name alone, without a view of it. Comparable only with its own kind. */
+export function fingerprintOfName({
+  bytes: source,
+  words: sourceWords,
+  start,
+  end,
+}: Span): Fingerprint {
   const length = prepare(headBytes, end - start, 0);
   const { bytes, ints } = scratch;
-  for (let at = start; at < end; at += 1) bytes[headBytes + at - start] = source[at] ?? 0;
+  let at = start;
+  for (let word = headBytes / 4; at + 4 <= end; at += 4, word += 1)
+    ints[word] = sourceWords.getInt32(at, true);
+  for (; at < end; at += 1) bytes[headBytes + at - start] = source[at] ?? 0;
   return hashOf(ints, length);
 }
 

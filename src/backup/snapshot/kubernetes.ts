@@ -1,5 +1,5 @@
 import type { StoredKeyValue } from '../../etcd/key-value.ts';
-import { lengthOf, type Span, startsWith, viewOf } from '../../lib/span.ts';
+import { lengthOf, type Span, spanAt, startsWith, viewOf } from '../../lib/span.ts';
 import { recurringText } from './recurring-text.ts';
 
 /** What a snapshot says about the Kubernetes cluster that it serves. */
@@ -91,7 +91,7 @@ export function kubernetesReader(prefixes: readonly Buffer[] = []): {
       if (root === undefined) return;
       if (ofOpenShift.includes(root) && isObject(value)) otherOwner = 'OpenShift';
       hasObject ||= isObject(value);
-      const path = { bytes: key.bytes, start: key.start + root.length, end: key.end };
+      const path = spanAt(key, key.start + root.length, key.end);
       const resource = resourceOf(path);
       const isEncrypted = startsWith(value, encrypted);
       count(resource, lengthOf(key) + lengthOf(value));
@@ -198,10 +198,11 @@ function resourceOf(path: Span): string {
 }
 
 /** From `start` up to the next slash. */
-function partAt({ bytes, end }: Span, start: number): Span {
+function partAt(path: Span, start: number): Span {
+  const { bytes, end } = path;
   let at = start;
   while (at < end && bytes[at] !== slashByte) at += 1;
-  return { bytes, start, end: at };
+  return spanAt(path, start, at);
 }
 
 const slashByte = '/'.charCodeAt(0);

@@ -1,4 +1,4 @@
-import { type Span, viewOf } from '../../lib/span.ts';
+import { type Span, spanAt, viewOf } from '../../lib/span.ts';
 import { ownPrefix } from '../../record/history/whole-range.ts';
 import { recurringText } from './recurring-text.ts';
 
@@ -70,14 +70,15 @@ export function prefixCounter(
 }
 
 /** With up to `depth` slashes. */
-function longestPrefix({ bytes, start, end }: Span, depth: number): Span {
+function longestPrefix(key: Span, depth: number): Span {
+  const { bytes, start, end } = key;
   let prefixEnd = start;
   for (let at = start, slashes = 0; at < end && slashes < depth; at += 1) {
     if (bytes[at] !== slashByte) continue;
     slashes += 1;
     prefixEnd = at + 1;
   }
-  return { bytes, start, end: prefixEnd };
+  return spanAt(key, start, prefixEnd);
 }
 
 const slashByte = '/'.charCodeAt(0);

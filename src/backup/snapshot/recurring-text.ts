@@ -1,25 +1,26 @@
-import type { Span } from '../../lib/span.ts';
+import { compare, lengthOf, type Span, spanOf, viewOf } from '../../lib/span.ts';
 
-const slots = 4096;
+const slotBits = 12;
 const longestKept = 256;
 /** By a hash of their bytes. A text replaces the one in its slot. */
-const kept = Array.from({ length: slots }, () => '');
+const kept = Array.from<{ span: Span; text: string } | undefined>({ length: 1 << slotBits });
 
 /** Decodes UTF-8 that many keys share, such as a prefix. Finding a string again is much faster than making it. */
-export function recurringText({ bytes, start, end }: Span): string {
-  let hash = 0;
-  for (let at = start; at < end; at += 1) hash = (Math.imul(hash, 31) + (bytes[at] ?? 0)) | 0;
-  const slot = hash & (slots - 1);
-  const known = kept[slot] ?? '';
-  if (known.length === end - start && isAt(known, bytes, start)) return known;
-  const text = bytes.toString('utf8', start, end);
-  // `isAt` compares each character with one byte.
-  if (text.length === end - start && text.length <= longestKept) kept[slot] = text;
+export function recurringText(span: Span): string {
+  const slot = hashOf(span) >>> (32 - slotBits);
+  const known = kept[slot];
+  if (known !== undefined && compare(known.span, span) === 0) return known.text;
+  const bytes = viewOf(span);
+  const text = bytes.toString();
+  // A copy, so that the page is not kept.
+  if (lengthOf(span) <= longestKept) kept[slot] = { span: spanOf(Buffer.from(bytes)), text };
   return text;
 }
 
-function isAt(text: string, bytes: Buffer, start: number): boolean {
-  for (let at = 0; at < text.length; at += 1)
-    if (text.charCodeAt(at) !== bytes[start + at]) return false;
-  return true;
+function hashOf({ bytes, words, start, end }: Span): number {
+  let hash = 0;
+  let at = start;
+  for (; at + 4 <= end; at += 4) hash = Math.imul(hash ^ words.getInt32(at), 0x9e3779b1);
+  for (; at < end; at += 1) hash = Math.imul(hash ^ (bytes[at] ?? 0), 0x9e3779b1);
+  return hash;
 }

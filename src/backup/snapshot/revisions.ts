@@ -70,10 +70,12 @@ export const revisionWithViews = (stored: StoredRevision<Span>): StoredRevision 
 });
 
 /** etcd panics on another separator, and on a negative number. */
-const hasRevisionFormat = ({ bytes, start }: Span): boolean =>
-  bytes[start + 8] === separator && bytes.readInt8(start) >= 0 && bytes.readInt8(start + 9) >= 0;
+const hasRevisionFormat = ({ words, start }: Span): boolean =>
+  words.getUint8(start + 8) === separator &&
+  words.getInt8(start) >= 0 &&
+  words.getInt8(start + 9) >= 0;
 
-const wordAt = ({ bytes, start }: Span, at: number): number => bytes.readUInt32BE(start + at);
+const wordAt = ({ words, start }: Span, at: number): number => words.getUint32(start + at);
 
 function keyOf(revision: number): Buffer {
   const key = Buffer.alloc(8);

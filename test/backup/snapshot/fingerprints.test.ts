@@ -1,5 +1,10 @@
 import { expect, test } from 'vitest';
-import { fingerprint, FingerprintSum } from '../../../src/backup/snapshot/fingerprints.ts';
+import {
+  fingerprint,
+  fingerprintOfName,
+  FingerprintSum,
+} from '../../../src/backup/snapshot/fingerprints.ts';
+import { spanAt, spanOf } from '../../../src/lib/span.ts';
 
 const bytes = (text: string): Buffer => Buffer.from(text);
 
@@ -30,6 +35,22 @@ test('tells apart where the parts end, and does not depend on what was hashed be
   expect(all()).toEqual(first);
   const large = Buffer.alloc(1 << 20, 1);
   expect(fingerprint(large)).not.toEqual(fingerprint(large.fill(2, large.length - 1)));
+});
+
+test('the fingerprint of a name depends on each of its bytes, and on none around it', () => {
+  const between = (around: string) => (name: string) =>
+    String(
+      fingerprintOfName(
+        spanAt(spanOf(bytes(around + name + around)), around.length, around.length + name.length),
+      ),
+    );
+  const names = Array.from({ length: 30 }, (_, length) => 'a'.repeat(length)).flatMap((name) => [
+    name,
+    ...Array.from(name, (_, at) => `${name.slice(0, at)}b${name.slice(at + 1)}`),
+  ]);
+  const alone = names.map(between(''));
+  expect(new Set(alone).size).toBe(names.length);
+  expect(names.toReversed().map(between('xyz')).toReversed()).toEqual(alone);
 });
 
 test('sums are equal for the same pairs in any order, but not if two keys swap their values', () => {

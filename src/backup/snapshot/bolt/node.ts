@@ -1,4 +1,4 @@
-import type { Span } from '../../../lib/span.ts';
+import { type Span, spanAt, spanOf } from '../../../lib/span.ts';
 import { damaged } from '../damaged.ts';
 
 /** A page of a tree. Its keys and items are parts of the page. */
@@ -38,7 +38,8 @@ export function parseNode(path: string, page: number, pages: number, bytes: Buff
     if (end <= bytes.length) return end;
     throw damaged(path, `item ${index} of page ${page} reaches beyond its page`);
   };
-  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+  const whole = spanOf(bytes);
+  const { words } = whole;
   return {
     kind: flags === branchFlag ? 'branch' : 'leaf',
     page,
@@ -48,18 +49,18 @@ export function parseNode(path: string, page: number, pages: number, bytes: Buff
     key(index) {
       const element = headBytes + index * elementBytes;
       const position = flags === branchFlag ? element : element + 4;
-      const start = element + view.getUint32(position, true);
-      return { bytes, start, end: inPage(index, start + view.getUint32(position + 4, true)) };
+      const start = element + words.getUint32(position, true);
+      return spanAt(whole, start, inPage(index, start + words.getUint32(position + 4, true)));
     },
     item(index) {
       const element = headBytes + index * elementBytes;
-      const start = element + view.getUint32(element + 4, true);
-      const keyEnd = start + view.getUint32(element + 8, true);
-      const end = inPage(index, keyEnd + view.getUint32(element + 12, true));
+      const start = element + words.getUint32(element + 4, true);
+      const keyEnd = start + words.getUint32(element + 8, true);
+      const end = inPage(index, keyEnd + words.getUint32(element + 12, true));
       return {
-        key: { bytes, start, end: keyEnd },
-        value: { bytes, start: keyEnd, end },
-        isBucket: (view.getUint32(element, true) & bucketFlag) !== 0,
+        key: spanAt(whole, start, keyEnd),
+        value: spanAt(whole, keyEnd, end),
+        isBucket: (words.getUint32(element, true) & bucketFlag) !== 0,
       };
     },
   };
