@@ -1,10 +1,7 @@
 import { DrillError } from '../lib/errors.ts';
 import { command } from './command.ts';
-import { restoreOnCluster } from './restore/on-cluster.ts';
 import { restoreOnThisHost } from './restore/on-this-host.ts';
-import { type GivenFlags, restoreFlags } from './restore/restore-flags.ts';
-import { onlyForScripts } from './restore/scripts.ts';
-import { undoRestore } from './restore/undo.ts';
+import { type GivenFlags, onlyForScripts, restoreFlags } from './restore/restore-flags.ts';
 
 export default command({
   flags: restoreFlags,
@@ -27,12 +24,17 @@ export default command({
   run: async (flags) => {
     refuseConflicts(flags);
     const { file, on } = flags;
-    if (flags.undo && on !== undefined) return undoRestore({ ...flags, on });
+    // What reaches other hosts takes long to load, and `--member` needs none of it.
+    if (flags.undo && on !== undefined) {
+      const { undoRestore } = await import('./restore/undo.ts');
+      return undoRestore({ ...flags, on });
+    }
     if (file === undefined)
       throw new DrillError(
         'Name the backup, or its folder: `drill restore FILE --on cluster.yaml`.',
       );
     if (flags.member.length > 0) return restoreOnThisHost({ ...flags, file });
+    const { restoreOnCluster } = await import('./restore/on-cluster.ts');
     return restoreOnCluster({ ...flags, file });
   },
 });

@@ -1,3 +1,4 @@
+import { DrillError } from '../../lib/errors.ts';
 import { on } from '../access.ts';
 import { type FlagTable, type FlagValues, inGroup } from '../flags.ts';
 import { flag } from '../flag.ts';
@@ -70,3 +71,8 @@ export const restoreFlags = {
 export type GivenFlags = FlagValues<typeof restoreFlags>;
 /** Only `--undo` needs no backup. */
 export type RestoreFlags = GivenFlags & { readonly file: string };
+
+export const onlyForScripts = (): DrillError =>
+  new DrillError(
+    '`--data-dir` and `--unit` are for `--script` without SSH. With `--on`, drill asks the hosts: remove them.',
+  );

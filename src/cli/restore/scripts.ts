@@ -21,7 +21,7 @@ import { command, type Step } from '../../repair/step.ts';
 import { accessOf } from './open-cluster.ts';
 import { quotaLines, sourceLines } from './plan-lines.ts';
 import { readBump } from './read-bump.ts';
-import type { RestoreFlags } from './restore-flags.ts';
+import { onlyForScripts, type RestoreFlags } from './restore-flags.ts';
 import { backupWarnings, leftRunning, warningsAbout } from './short-plan.ts';
 
 /** The steps of a restore, with the checks that drill does for its plan. */
@@ -61,11 +61,6 @@ export async function scriptWithoutHosts(
   if (flags['data-dir'] === undefined && flags.unit === undefined) return undefined;
   throw onlyForScripts();
 }
-
-export const onlyForScripts = (): DrillError =>
-  new DrillError(
-    '`--data-dir` and `--unit` are for `--script` without SSH. With `--on`, drill asks the hosts: remove them.',
-  );
 
 const ownRestores = {
   OpenShift: 'with its own script: follow "Restoring to a previous cluster state"',
