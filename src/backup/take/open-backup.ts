@@ -11,6 +11,10 @@ export interface OpenedBackup extends SnapshotSource, AsyncDisposable {
 
 /** Opens a file or the standard input, packed or not, with the manifest beside it or the named one. Throws a `DrillError`. */
 export async function openBackup(path: string, namedManifest?: string): Promise<OpenedBackup> {
+  await using opened = new AsyncDisposableStack();
+  // First, because an empty pipe also explains an empty manifest.
+  const source = opened.use(await unpack(path));
   const manifest = await readManifest(path, namedManifest);
-  return { ...(await unpack(path)), manifest, manifestPath: namedManifest ?? manifestPath(path) };
+  opened.move();
+  return { ...source, manifest, manifestPath: namedManifest ?? manifestPath(path) };
 }
