@@ -1,4 +1,4 @@
-import { startPods } from '../test/fixtures/docker/pods.ts';
+import { startMembers } from '../test/fixtures/docker/members.ts';
 import { median } from './lib/figures.ts';
 import { table } from './lib/table.ts';
 
@@ -40,12 +40,14 @@ interface Sample {
 
 async function measure(members: number): Promise<Sample> {
   const startedMs = performance.now();
-  const pods = await startPods({ members }, { name: 'bench' });
+  const started = await startMembers({ members }, { name: 'bench' });
   const upMs = performance.now() - startedMs;
-  const firstStart = pods.events.find((e) => e.type === 'member.state' && e.state === 'starting');
-  const leader = pods.events.find((e) => e.type === 'leader' && e.leader !== null);
+  const firstStart = started.events.find(
+    (e) => e.type === 'member.state' && e.state === 'starting',
+  );
+  const leader = started.events.find((e) => e.type === 'leader' && e.leader !== null);
   if (!firstStart || !leader) throw new Error('the journal has no start or no leader');
   const removingMs = performance.now();
-  await pods[Symbol.asyncDispose]();
+  await started[Symbol.asyncDispose]();
   return { leaderMs: leader.t - firstStart.t, upMs, removedMs: performance.now() - removingMs };
 }

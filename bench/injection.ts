@@ -3,7 +3,7 @@ import type { Member } from '../src/cluster/member.ts';
 import type { HealableFault } from '../src/cluster/fault.ts';
 import { partition } from '../src/faults/network/partition.ts';
 import { reset } from '../src/faults/network/reset.ts';
-import { startPods } from '../test/fixtures/docker/pods.ts';
+import { startMembers } from '../test/fixtures/docker/members.ts';
 import { median } from './lib/figures.ts';
 import { table } from './lib/table.ts';
 
@@ -15,8 +15,8 @@ const targetMs = 50;
 const trials = Number(process.argv[2] ?? 25);
 const execTrials = Math.min(trials, 5);
 
-await using pods = await startPods({}, { name: 'bench' });
-const [m1, m2, m3] = pods.cluster.members as [Member, Member, Member];
+await using started = await startMembers({}, { name: 'bench' });
+const [m1, m2, m3] = started.cluster.members as [Member, Member, Member];
 
 const faults: readonly (readonly [string, HealableFault])[] = [
   ['partition, both ways', partition([m1], [m2, m3])],

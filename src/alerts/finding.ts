@@ -34,7 +34,7 @@ const states = {
 export type State = 'right' | 'wrong' | 'part' | 'open';
 
 /** What a rule did in one test. */
-export interface Finding {
+export interface RuleFinding {
   readonly code: keyof typeof states;
   readonly text: string;
   /** Since the start of the fault. */
@@ -45,7 +45,7 @@ export interface Finding {
   readonly run?: string;
 }
 
-export const stateOf = ({ code }: Pick<Finding, 'code'>): State => states[code];
+export const stateOf = ({ code }: Pick<RuleFinding, 'code'>): State => states[code];
 
 /** The most serious first. */
 export const stateOrder: readonly State[] = ['wrong', 'part', 'open', 'right'];

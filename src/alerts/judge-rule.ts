@@ -1,6 +1,6 @@
 import { setups } from '../facts/alerts.ts';
 import { whyUntestable } from './boundary.ts';
-import { type Finding, type State, stateOf, stateOrder } from './finding.ts';
+import { type RuleFinding, type State, stateOf, stateOrder } from './finding.ts';
 import { type Hint, hintsFor } from './hints.ts';
 import { mustFire } from './must-fire.ts';
 import { mustNotFire } from './must-not-fire.ts';
@@ -18,7 +18,7 @@ import {
 export interface RuleVerdict {
   readonly state: State;
   /** The most serious first. */
-  readonly findings: readonly Finding[];
+  readonly findings: readonly RuleFinding[];
   readonly hints: readonly Hint[];
 }
 
@@ -37,16 +37,16 @@ export function judgeRule(rule: Rule, tests: readonly RuleTest[]): RuleVerdict {
   return { state: worst === 'right' && hints.length > 0 ? 'open' : worst, findings, hints };
 }
 
-function untested({ expr, unfit }: Rule): Finding {
+function untested({ expr, unfit }: Rule): RuleFinding {
   if (unfit !== undefined) return { code: 'cannot-tell', text: unfit };
   const subject = metricsOf(expr).join(', ') || 'this expression';
   return { code: 'no-fault', text: `drill has no fault for ${subject}` };
 }
 
 /** A rule that cannot be evaluated is silent, too. This counts even in a test that ran for another rule. */
-function failedQueryIn(tests: readonly RuleTest[]): Finding[] {
+function failedQueryIn(tests: readonly RuleTest[]): RuleFinding[] {
   const failures = tests.flatMap(({ test, run, errors }) =>
-    errors.map(({ setup, reason }): Finding => ({
+    errors.map(({ setup, reason }): RuleFinding => ({
       code: 'query-failed',
       text: `Prometheus could not evaluate it while ${test.during}, ${setups[setup]}: ${reason}`,
       run,
@@ -55,10 +55,10 @@ function failedQueryIn(tests: readonly RuleTest[]): Finding[] {
   return failures.slice(0, 1);
 }
 
-function observedIn(tests: readonly RuleTest[], rule: Rule): Finding[] {
+function observedIn(tests: readonly RuleTest[], rule: Rule): RuleFinding[] {
   const metrics = metricsOf(rule.expr);
   const faults = faultsToNotice(rule, tests);
-  const judge = (one: RuleTest): Finding => {
+  const judge = (one: RuleTest): RuleFinding => {
     if (one.test.moves === undefined) return mustNotFire(rule, one, tests);
     if (one.fault === undefined)
       return {
@@ -84,7 +84,7 @@ function faultsToNotice(rule: Rule, tests: readonly RuleTest[]): AlertTest[] {
   return ignoresOne ? faults.map((test) => worseFault(rule, test) ?? test) : faults;
 }
 
-const missingResults = (rule: Rule, tests: readonly RuleTest[]): Finding[] =>
+const missingResults = (rule: Rule, tests: readonly RuleTest[]): RuleFinding[] =>
   testsFor(rule)
     .filter(({ id }) => tests.every(({ test }) => test.id !== id))
     .map(({ id }) => ({ code: 'no-result', text: `the test \`${id}\` has no result` }));

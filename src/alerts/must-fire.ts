@@ -2,7 +2,7 @@ import { type AlertSpan, setups } from '../facts/alerts.ts';
 import { formatDuration } from '../lib/duration.ts';
 import { lateExpiryIn } from './expiring-certificate.ts';
 import { wrongSizeIn } from './filling-database.ts';
-import type { Finding } from './finding.ts';
+import type { RuleFinding } from './finding.ts';
 import { unratedCounterIn } from './hints.ts';
 import { silentIn } from './lasting-outage.ts';
 import { falseAlarm } from './must-not-fire.ts';
@@ -19,7 +19,7 @@ export function mustFire(
   one: RuleTest,
   fault: During,
   all: readonly RuleTest[],
-): Finding {
+): RuleFinding {
   const alert = firingIn(one, 'hosts').find(({ endMs }) => endMs > fault.startMs);
   if (alert === undefined) return missed(rule, one, fault);
   const untimely = untimelyStart(rule, one, fault, alert);
@@ -47,7 +47,7 @@ export function mustFire(
   return { code: 'fired', text: left === undefined ? text : `${text}; ${left}`, ...times };
 }
 
-function missed(rule: Rule, one: RuleTest, fault: During): Finding {
+function missed(rule: Rule, one: RuleTest, fault: During): RuleFinding {
   const silent = `silent while ${one.test.during}`;
   const text = wasActive(one, fault.startMs, fault.endMs + soonMs)
     ? `${silent}, and never pending for ${formatDuration(rule.forMs)} at a time`
@@ -64,7 +64,7 @@ function untimelyStart(
   one: RuleTest,
   fault: During,
   alert: AlertSpan,
-): Finding | undefined {
+): RuleFinding | undefined {
   const { test } = one;
   // The writes that fill a database show before the step in which it is full.
   const earliestMs = fault.startMs - (test.steps ? soonMs : recordedWithinMs);
@@ -80,7 +80,7 @@ function untimelyStart(
   };
 }
 
-function notCleared(rule: Rule, one: RuleTest, fault: During, fired: string): Finding {
+function notCleared(rule: Rule, one: RuleTest, fault: During, fired: string): RuleFinding {
   const text = `${fired}, but not cleared ${formatDuration(one.endMs - fault.endMs)} after its end`;
   const [range] = rangesOf(rule.expr);
   if (range !== undefined)
@@ -99,7 +99,7 @@ const firstBreakMs = (one: RuleTest, alert: AlertSpan): number =>
     .reduce((t, { startMs, endMs }) => (startMs <= t ? Math.max(t, endMs) : t), alert.endMs);
 
 /** What does not work in a rule that fired and cleared. The text follows "but". */
-function gapIn({ expr }: Rule, one: RuleTest): Finding | undefined {
+function gapIn({ expr }: Rule, one: RuleTest): RuleFinding | undefined {
   const alerts = [...firingIn(one, 'hosts'), ...firingIn(one, 'pods')];
   const broken = alerts.find(({ unreadable }) => unreadable !== undefined);
   if (broken)
@@ -111,7 +111,7 @@ function gapIn({ expr }: Rule, one: RuleTest): Finding | undefined {
 }
 
 /** What Prometheus showed with other labels and other values. The text follows "but". */
-function doubtIn(rule: Rule, one: RuleTest, fault: During): Finding | undefined {
+function doubtIn(rule: Rule, one: RuleTest, fault: During): RuleFinding | undefined {
   if (!firingIn(one, 'pods').some(({ endMs }) => endMs > fault.startMs))
     return { code: 'missed-in-pods', text: `it is silent ${setups.pods}` };
   if (firingForNeighbour(one).length > 0)

@@ -1,7 +1,7 @@
 import { type AlertSpan, setups } from '../facts/alerts.ts';
 import { formatDuration } from '../lib/duration.ts';
 import { dependsOnCluster } from './boundary.ts';
-import type { Finding } from './finding.ts';
+import type { RuleFinding } from './finding.ts';
 import { watchesMembers } from './lasting-outage.ts';
 import { rangesOf, selectorsOf } from './promql.ts';
 import { promSeconds, type Rule } from './read-rules.ts';
@@ -11,7 +11,7 @@ import { firingIn, firingForNeighbour, recordedWithinMs, soonMs } from './spans.
 import { seenIn, withValue } from './values.ts';
 
 /** What a rule did in a test in which it must stay silent. */
-export function mustNotFire(rule: Rule, one: RuleTest, all: readonly RuleTest[]): Finding {
+export function mustNotFire(rule: Rule, one: RuleTest, all: readonly RuleTest[]): RuleFinding {
   const { during } = one.test;
   const [onHosts] = firingIn(one, 'hosts');
   if (onHosts) return falseAlarm(rule, one, onHosts, fires(one, onHosts));
@@ -45,7 +45,7 @@ function fires({ test, fault }: RuleTest, { startMs }: AlertSpan, where = ''): s
 const quota = 'etcd_server_quota_backend_bytes';
 
 /** A rule that fired without its fault is wrong, unless something that is special to the test may be the cause. */
-export function falseAlarm(rule: Rule, one: RuleTest, alert: AlertSpan, what: string): Finding {
+export function falseAlarm(rule: Rule, one: RuleTest, alert: AlertSpan, what: string): RuleFinding {
   const text = withValue(what, rule, one);
   if (rule.expr.includes(quota) && seenIn(one, quota).includes(-1))
     return { code: 'false-alarm-without-quota', text: `${text}; this cluster has no quota` };

@@ -3,7 +3,7 @@ import { messageOf } from '../lib/errors.ts';
 import { fetchWithLogin } from '../lib/fetch-with-login.ts';
 
 /** The answer to an instant query. */
-export interface Answer {
+export interface QueryResult {
   /** One for each series. */
   readonly values: readonly number[];
   /** Why something may be missing in it. */
@@ -24,7 +24,7 @@ const queryAnswer = z.object({
 });
 
 /** Throws an error that says why there is no answer. `at` is in seconds since 1970. */
-export async function query(prometheus: string, promql: string, at?: number): Promise<Answer> {
+export async function query(prometheus: string, promql: string, at?: number): Promise<QueryResult> {
   const time = at === undefined ? '' : `&time=${at}`;
   const path = `api/v1/query?query=${encodeURIComponent(promql)}${time}`;
   const parsed = queryAnswer.safeParse(await get(prometheus, path));

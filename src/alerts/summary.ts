@@ -1,6 +1,6 @@
 import { relative } from 'node:path';
 import { amount } from '../lib/format.ts';
-import { type Finding, type State, stateOf } from './finding.ts';
+import { type RuleFinding, type State, stateOf } from './finding.ts';
 import type { RuleVerdict } from './judge-rule.ts';
 import { notChecked } from './not-checked.ts';
 import type { Rule } from './read-rules.ts';
@@ -49,5 +49,5 @@ function linesOf({ state, findings, hints }: RuleVerdict): string[] {
   return [...shown.map(withFolder), ...hints.map(({ text }) => `hint: ${text}`)];
 }
 
-const withFolder = ({ text, run }: Finding): string =>
+const withFolder = ({ text, run }: RuleFinding): string =>
   run === undefined ? text : `${text}  [${relative(process.cwd(), run)}]`;

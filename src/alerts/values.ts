@@ -1,4 +1,4 @@
-import type { Finding } from './finding.ts';
+import type { RuleFinding } from './finding.ts';
 import { comparisonOf, partsOf } from './promql.ts';
 import type { Rule } from './read-rules.ts';
 import type { RuleTest } from './recorded-test.ts';
@@ -27,7 +27,10 @@ export const seenIn = ({ values }: RuleTest, expr: string): number[] =>
   values.get(expr)?.points.flatMap(([, least, most]) => [least, most]) ?? [];
 
 /** Operands of `and` and `or` that had no value in any test, although others had one. The text follows "but". */
-export function unmetConditionsIn({ expr }: Rule, tests: readonly RuleTest[]): Finding | undefined {
+export function unmetConditionsIn(
+  { expr }: Rule,
+  tests: readonly RuleTest[],
+): RuleFinding | undefined {
   const all = partsOf(expr).flatMap((part) => (part.kind === 'condition' ? part.expr : []));
   const unmet = all.filter((each) => tests.every((one) => seenIn(one, each).length === 0));
   if (unmet.length === 0 || unmet.length === all.length) return undefined;

@@ -2,7 +2,7 @@ import pTimeout from 'p-timeout';
 import { formatDuration } from '../lib/duration.ts';
 import { cutText } from '../lib/format.ts';
 import { patientTimers } from '../lib/wait.ts';
-import type { Place, Question } from './place.ts';
+import type { ProbeTarget, Question } from './place.ts';
 
 /** Of the output of an attempt that failed, in the journal and in reports. */
 const mostCharacters = 200;
@@ -14,7 +14,7 @@ export interface Attempt {
 }
 
 /** Asks once. The time in which drill itself is stalled does not count toward the timeout. */
-export async function attempt({ ask }: Place, question: Question): Promise<Attempt> {
+export async function attempt({ ask }: ProbeTarget, question: Question): Promise<Attempt> {
   const { request, timeoutMs } = question;
   const over = new AbortController();
   const signal = AbortSignal.any([question.signal, over.signal]);

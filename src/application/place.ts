@@ -19,7 +19,7 @@ export interface Reply {
 export type Ask = (question: Question) => Promise<Reply>;
 
 /** Where a probe asks. */
-export interface Place {
+export interface ProbeTarget {
   readonly name: string;
   readonly request: string;
   readonly ask: Ask;

@@ -2,7 +2,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { probeOutages } from '../facts/probe-outages.ts';
 import { sleep } from '../lib/wait.ts';
 import {
-  type Answer,
+  type ProbeAnswer,
   type KeyWrite,
   type ProbeLog,
   type probeObservations,
@@ -11,7 +11,7 @@ import {
 } from '../record/probes.ts';
 import type { Probe } from './application.ts';
 import { attempt } from './attempt.ts';
-import type { Place } from './place.ts';
+import type { ProbeTarget } from './place.ts';
 import { nextValue, valuesIn } from './values.ts';
 import { keepWriting, type KeyContext } from './write-key.ts';
 
@@ -45,22 +45,22 @@ const readsWithinMs = 30_000;
 
 export async function startProbe(
   probe: Probe,
-  places: readonly Place[],
+  places: readonly ProbeTarget[],
   context: ProbeContext,
 ): Promise<RunningProbe> {
   const { name, everyMs, timeoutMs, method, readBack, shows } = probe;
   const { nowMs, record, gate } = context;
-  const answers: Answer[] = [];
+  const answers: ProbeAnswer[] = [];
   const keyWrites: KeyWrite[] = [];
   const readBacks: ReadBack[] = [];
   const log = { name, everyMs, answers, keyWrites, readBacks };
   const stopping = new AbortController();
   const { signal } = stopping;
   /** The last answer of each place. */
-  const latest = new Map<Place, Answer>();
+  const latest = new Map<ProbeTarget, ProbeAnswer>();
   /** The quickest success of each place. */
-  const tookMs = new Map<Place, number>();
-  let holder: Place | undefined;
+  const tookMs = new Map<ProbeTarget, number>();
+  let holder: ProbeTarget | undefined;
   let isLogging = false;
 
   const onWritten = (value: number): void => {
@@ -71,7 +71,7 @@ export async function startProbe(
   };
   const writer = shows && (await keepWriting(shows.key, everyMs, context, onWritten));
 
-  const askOnce = async (place: Place): Promise<void> => {
+  const askOnce = async (place: ProbeTarget): Promise<void> => {
     const [startMs, value] = [nowMs(), nextValue()];
     const question = { request: place.request, method, value, timeoutMs, signal };
     const { error, output } = await attempt(place, question);
@@ -92,7 +92,7 @@ export async function startProbe(
     record('probe-answer', answer);
   };
 
-  const keepAsking = async (place: Place): Promise<void> => {
+  const keepAsking = async (place: ProbeTarget): Promise<void> => {
     while (!signal.aborted) {
       // Commands on this machine may write to etcd, and nothing else keeps them out.
       if (place.canOverlap && probe.kind === 'command') await gate.passed(signal);
@@ -133,7 +133,7 @@ export async function startProbe(
   };
 }
 
-function whyNotReady({ shows }: Probe, latest: readonly Answer[]): string | undefined {
+function whyNotReady({ shows }: Probe, latest: readonly ProbeAnswer[]): string | undefined {
   const successes = latest.filter(succeeded);
   if (successes.length === 0) return latest[0]?.error ?? 'no attempt has ended';
   const behind = shows && successes.find(({ showed }) => showed === undefined);

@@ -7,7 +7,7 @@ import type { Application, Probe } from './application.ts';
 import { askHere } from './ask-here.ts';
 import { askHttp } from './ask-http.ts';
 import { askInside, httpThrough } from './ask-inside.ts';
-import type { Place } from './place.ts';
+import type { ProbeTarget } from './place.ts';
 import { type ProbeContext, type RunningProbe, startProbe } from './start-probe.ts';
 
 export interface ProbesContext extends ProbeContext {
@@ -63,7 +63,7 @@ function placesOf(
   { kind, requests, services, host, folder }: Probe,
   { containers, variables }: ProbesContext,
   shells: AsyncDisposableStack,
-): Place[] {
+): ProbeTarget[] {
   const [request = ''] = requests;
   if (host !== undefined) {
     const { run } = shells.use(askInside(() => openHostShell(host)));

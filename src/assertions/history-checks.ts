@@ -1,4 +1,9 @@
-import type { BareFinding, Finding, PropertyName, PropertyResult } from '../checker/result.ts';
+import type {
+  BareFinding,
+  HistoryFinding,
+  PropertyName,
+  PropertyResult,
+} from '../checker/result.ts';
 import type { RecordedRun } from '../record/journal/recorded-run.ts';
 import type { Violation } from '../record/verdict.ts';
 import { amount, sentenceCase } from '../lib/format.ts';
@@ -188,7 +193,7 @@ function findingsFor(
 function sortedViolations(
   run: RecordedRun,
   properties: readonly PropertyResult[],
-  findings: readonly Finding[],
+  findings: readonly HistoryFinding[],
   rest: readonly BareFinding[],
 ): { readonly unknown: readonly Violation[]; readonly known: readonly Violation[] } {
   const bugOf = knownBugsIn(
@@ -221,7 +226,10 @@ function sortedViolations(
 }
 
 /** Adds the time when it could first be noticed, for the time axis. */
-function violationOf({ kind, message, operations, atMs }: Finding, cause: string): Violation {
+function violationOf(
+  { kind, message, operations, atMs }: HistoryFinding,
+  cause: string,
+): Violation {
   const noticed = { t: atMs, text: `${kind.replaceAll('-', ' ')} noticed` };
   return {
     message: `${cause}: ${message}`,

@@ -136,10 +136,13 @@ export type Need = (
   | { readonly kind: 'root' }
 ) & {
   /** Where in the request, if that matters: published flaws of etcd concern some places only. */
-  readonly where?: Place;
+  readonly where?: AccessContext;
 };
 
-export type Place = 'in a transaction' | 'in a nested transaction' | 'from a key to the end';
+export type AccessContext =
+  | 'in a transaction'
+  | 'in a nested transaction'
+  | 'from a key to the end';
 
 /** etcd checks both branches of a transaction, whichever is executed. */
 export function needsOf(request: Request): readonly Need[] {

@@ -43,7 +43,7 @@ export type LinearizabilityKind =
   | 'state-mismatch';
 
 /** One proof that a guarantee was broken. */
-export interface Finding {
+export interface HistoryFinding {
   /** Sub-kind, e.g. `stale-read`. */
   readonly kind: string;
   readonly message: string;
@@ -54,7 +54,7 @@ export interface Finding {
 }
 
 /** One of many, without its proof. */
-export type BareFinding = Pick<Finding, 'kind' | 'atMs'>;
+export type BareFinding = Pick<HistoryFinding, 'kind' | 'atMs'>;
 
 /**
  * The result for one guarantee. `legal`: no violation in the history; `unknown`: the history or the budget is not
@@ -71,9 +71,9 @@ export type PropertyResult = {
   | {
       readonly state: 'illegal';
       /** The earliest. */
-      readonly first: Finding;
+      readonly first: HistoryFinding;
       /** The earliest few, at most `maxFindings`. */
-      readonly findings: readonly Finding[];
+      readonly findings: readonly HistoryFinding[];
       /** All others. */
       readonly rest: readonly BareFinding[];
       /** Why a part of the history was not judged, and may hide more. */
@@ -88,7 +88,7 @@ export const maxFindings = 20;
 
 /** Collects the findings of one property; messages are written only for those that are kept. */
 export interface Findings {
-  readonly kept: Finding[];
+  readonly kept: HistoryFinding[];
   readonly rest: BareFinding[];
 }
 

@@ -1,5 +1,5 @@
 import { resolveSrv } from 'node:dns/promises';
-import type { Place } from '../cluster/external/identify-members.ts';
+import type { MemberLocation } from '../cluster/external/identify-members.ts';
 import type { EtcdTarget } from '../etcd/client.ts';
 import { unixPrefix } from '../etcd/connection.ts';
 import { endpointOf, endpointPattern } from '../etcd/endpoint.ts';
@@ -56,7 +56,7 @@ async function targetsIn(given: Named, env: NodeJS.ProcessEnv): Promise<EtcdTarg
 }
 
 /** The members in the file of `--on`; none without it. Flags override the file, but the variables of `etcdctl` do not. */
-export async function readPlaces(given: Named, env: NodeJS.ProcessEnv): Promise<Place[]> {
+export async function readPlaces(given: Named, env: NodeJS.ProcessEnv): Promise<MemberLocation[]> {
   const { on: file } = given;
   if (file === undefined) return [];
   // It needs the clients for Docker, ssh and Kubernetes, which take long to load.

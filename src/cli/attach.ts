@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import type { Found } from '../cluster/external/find/found.ts';
 import { isMisnamed } from '../cluster/external/find/misnamed.ts';
-import { machineName, type Place } from '../cluster/external/identify-members.ts';
+import { machineName, type MemberLocation } from '../cluster/external/identify-members.ts';
 import { limitsOf } from '../cluster/external/limits.ts';
 import {
   type Attendance,
@@ -93,7 +93,7 @@ export default command({
 });
 
 interface Examined {
-  readonly places: readonly Place[];
+  readonly places: readonly MemberLocation[];
   /** What to say once they are saved. */
   readonly next: (file: string) => string[];
 }

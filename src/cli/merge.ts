@@ -4,7 +4,7 @@ import { DrillError } from '../lib/errors.ts';
 import { createReporters, defaultReporters } from '../report/formats/create.ts';
 import { refuseComparison } from '../report/matrix/earlier-results.ts';
 import { matrixOf } from '../report/matrix/matrix.ts';
-import { type Finding, withPaths } from '../report/matrix/merge-inputs.ts';
+import { type MatrixFinding, withPaths } from '../report/matrix/merge-inputs.ts';
 import { readFolders } from '../matrix/read-folders.ts';
 import { keepFigures } from '../report/matrix/releases.ts';
 import { isFolder } from '../report/matrix/results.ts';
@@ -58,7 +58,8 @@ export default command({
       throw new DrillError(
         `Found no results in ${folders.join(', ')}. Name the folders that \`drill run --output\` wrote.`,
       );
-    const found = (kind: Finding['kind']) => inputs.findings.filter((each) => each.kind === kind);
+    const found = (kind: MatrixFinding['kind']) =>
+      inputs.findings.filter((each) => each.kind === kind);
     const hasAlerts = runs.some(({ json }) => json.command.split(' ').includes('--alerts'));
     const kept = history === undefined ? undefined : keepFigures(history, runs);
     const matrix = matrixOf({

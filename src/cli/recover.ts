@@ -20,7 +20,7 @@ import type { Login } from '../diagnosis/commands.ts';
 import { endpointText } from '../etcd/endpoint.ts';
 import { EtcdError } from '../etcd/error.ts';
 import type { Silence } from '../etcd/explain-silence.ts';
-import { type Answer, askStatus, firstVoter, isAnswer } from '../etcd/locate-member.ts';
+import { type StatusAnswer, askStatus, firstVoter, isAnswer } from '../etcd/locate-member.ts';
 import { countKeys, readKeys } from '../etcd/read-keys.ts';
 import { DrillError, exitCode } from '../lib/errors.ts';
 import { visible } from '../lib/format.ts';
@@ -122,7 +122,7 @@ async function chosen(targets: readonly EtcdTarget[], { prefix, yes }: Flags): P
 }
 
 async function severalClusters(
-  found: readonly (Answer | Silence)[],
+  found: readonly (StatusAnswer | Silence)[],
   key: string,
 ): Promise<string | undefined> {
   const ids = found.map(async (each) => {

@@ -7,7 +7,7 @@ import {
   type IdentifiedMember,
   identifyMembers,
   machineName,
-  type Place,
+  type MemberLocation,
 } from '../cluster/external/identify-members.ts';
 import { votersAmong } from '../cluster/external/spec-of.ts';
 import { type SurveyedMember, survey } from '../cluster/external/survey.ts';
@@ -32,7 +32,7 @@ export async function membersIn(path: string, allowsStop = false): Promise<Surve
 
 /** The same for any members. Prints what people should know about the cluster. */
 export async function surveyPlaces(
-  places: readonly Place[],
+  places: readonly MemberLocation[],
   login: Login,
 ): Promise<SurveyedMember[]> {
   const members = await survey(await identifyMembers(places), printSteps(process.stderr));

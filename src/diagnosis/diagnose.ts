@@ -17,13 +17,13 @@ export const speedRules: readonly RuleName[] = [
   'slow-network',
 ];
 
-export interface Finding extends Problem {
+export interface ClusterFinding extends Problem {
   readonly rule: RuleName;
 }
 
 export interface Diagnosis {
   /** Failures first. */
-  readonly findings: readonly Finding[];
+  readonly findings: readonly ClusterFinding[];
   readonly passed: readonly { readonly rule: RuleName; readonly why: string }[];
   readonly unseen: readonly (Gap & { readonly rule: RuleName })[];
 }

@@ -2,14 +2,14 @@ import { exitCode, messageOf } from '../lib/errors.ts';
 import { eventually } from '../lib/wait.ts';
 import type { EtcdTarget } from './client.ts';
 import { needsLogin } from './error.ts';
-import { type Answer, askStatus, isAnswer } from './locate-member.ts';
+import { type StatusAnswer, askStatus, isAnswer } from './locate-member.ts';
 
 /** Waits until a member that starts has a leader. Undefined if it serves, but not this user. */
 export async function awaitServing(
   name: string,
   locate: () => Promise<EtcdTarget>,
   wait: { readonly withinMs: number; readonly signal?: AbortSignal },
-): Promise<Answer | undefined> {
+): Promise<StatusAnswer | undefined> {
   const subject = `${name} to serve`;
   const { answer } = await eventually(
     { ...wait, subject, code: exitCode.couldNotRun },

@@ -8,7 +8,7 @@ import { type EtcdTarget, openClient } from './client.ts';
 import { startWithAll } from './initial-cluster.ts';
 import { explainSilence, type Silence } from './explain-silence.ts';
 import {
-  type Answer,
+  type StatusAnswer,
   announces,
   answersWithinMs,
   askStatus,
@@ -43,7 +43,7 @@ export interface FoundCluster {
   /** Ids of the members behind each named address that answers: several behind a load balancer. */
   readonly behind: ReadonlyMap<string, readonly string[]>;
   /** Members that follow another leader in a cluster with the same id, named or not. The listed ones are missing. */
-  readonly apart: readonly Answer[];
+  readonly apart: readonly StatusAnswer[];
 }
 
 const betweenRoundsMs = 500;
@@ -58,7 +58,7 @@ export async function findMembers(
   electionMs = 5000,
 ): Promise<FoundCluster> {
   const cluster = await findEvenIfSplit(named, electionMs);
-  const isNamed = ({ target }: Answer): boolean => cluster.behind.has(target.address);
+  const isNamed = ({ target }: StatusAnswer): boolean => cluster.behind.has(target.address);
   const [one, other] = [cluster.members.find(isNamed), cluster.apart.find(isNamed)];
   if (one && other)
     throw new SeveralClusters(`${one.target.address} and ${other.target.address} belong to`, [
@@ -95,7 +95,7 @@ async function findAt(named: readonly EtcdTarget[], electionMs: number): Promise
   if (!answers.some(hasLeader))
     return findAt([...named, await withLeader(first, answers, listed)], electionMs);
   const behind = new Map<string, readonly string[]>();
-  const reached = new Map<string, Answer | Silence>();
+  const reached = new Map<string, StatusAnswer | Silence>();
   for (const answer of answers) {
     const ids = await idsBehind(answer, listed);
     behind.set(answer.target.address, ids);
@@ -185,7 +185,7 @@ export const nameOf = (
 async function askAll(
   named: readonly EtcdTarget[],
   electionMs: number,
-): Promise<(Answer | Silence)[]> {
+): Promise<(StatusAnswer | Silence)[]> {
   for (const startedMs = performance.now(); ; await pause(betweenRoundsMs)) {
     const asked = await Promise.all(named.map(askStatus));
     const answers = asked.filter(isAnswer);
@@ -195,9 +195,13 @@ async function askAll(
 }
 
 /** A learner calls no election, so it never forgets its last leader. */
-const hasLeader = ({ status }: Answer): boolean => status.leader !== undefined && !status.isLearner;
+const hasLeader = ({ status }: StatusAnswer): boolean =>
+  status.leader !== undefined && !status.isLearner;
 
-async function requireOneCluster({ target, status }: Answer, answers: readonly Answer[]) {
+async function requireOneCluster(
+  { target, status }: StatusAnswer,
+  answers: readonly StatusAnswer[],
+) {
   const other = answers.find((each) => each.status.clusterId !== status.clusterId);
   if (other)
     throw new SeveralClusters(`${target.address} and ${other.target.address} belong to`, [
@@ -213,8 +217,8 @@ async function requireOneCluster({ target, status }: Answer, answers: readonly A
 }
 
 /** Asks the voter that knows most. Learners refuse to list the members. */
-async function listMembers(answers: readonly Answer[]): Promise<readonly MemberInfo[]> {
-  const knownUpTo = (each: Answer): number => (hasLeader(each) ? each.status.raftIndex : 0);
+async function listMembers(answers: readonly StatusAnswer[]): Promise<readonly MemberInfo[]> {
+  const knownUpTo = (each: StatusAnswer): number => (hasLeader(each) ? each.status.raftIndex : 0);
   const [newest] = answers
     .filter(({ status }) => !status.isLearner)
     .toSorted((a, b) => knownUpTo(b) - knownUpTo(a));
@@ -243,8 +247,8 @@ const ifDown = ' if down. One that runs may wait for a quorum: check logs and pe
  * to do.
  */
 async function withLeader(
-  first: Answer,
-  answers: readonly Answer[],
+  first: StatusAnswer,
+  answers: readonly StatusAnswer[],
   listed: readonly MemberInfo[],
 ): Promise<EtcdTarget> {
   const voters = listed.filter(({ isLearner }) => !isLearner);

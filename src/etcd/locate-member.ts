@@ -7,7 +7,7 @@ import { endpointOf, endpointPattern, isOwnAddress } from './endpoint.ts';
 import type { Silence } from './explain-silence.ts';
 import { messageOf } from '../lib/errors.ts';
 
-export interface Answer {
+export interface StatusAnswer {
   readonly target: EtcdTarget;
   readonly status: MemberStatus;
 }
@@ -17,11 +17,11 @@ export const answersWithinMs = 3000;
 /** Connections that a load balancer spreads over its members. */
 const probes = 5;
 
-export const isAnswer = (asked: Answer | Silence): asked is Answer => 'status' in asked;
-export const isSilence = (asked: Answer | Silence): asked is Silence => 'error' in asked;
+export const isAnswer = (asked: StatusAnswer | Silence): asked is StatusAnswer => 'status' in asked;
+export const isSilence = (asked: StatusAnswer | Silence): asked is Silence => 'error' in asked;
 
 /** Sends the password only to a member that asks for it, as 3.7 does: the address may belong to somebody else. */
-export async function askStatus(target: EtcdTarget): Promise<Answer | Silence> {
+export async function askStatus(target: EtcdTarget): Promise<StatusAnswer | Silence> {
   const { credentials, ...open } = target;
   const asked = await askWith(open);
   const needsUser = isSilence(asked) && messageOf(asked.error).includes('user name is empty');
@@ -40,7 +40,7 @@ export async function firstVoter(targets: readonly EtcdTarget[]): Promise<EtcdTa
   return targets.at(-1);
 }
 
-async function askWith(target: EtcdTarget): Promise<Answer | Silence> {
+async function askWith(target: EtcdTarget): Promise<StatusAnswer | Silence> {
   await using client = openClient(target);
   try {
     return { target, status: await openAdmin(client).status(answersWithinMs) };
@@ -54,7 +54,7 @@ async function askWith(target: EtcdTarget): Promise<Answer | Silence> {
  * another cluster are there, too, unless all are listed: then some have lost their data.
  */
 export async function idsBehind(
-  { target, status }: Answer,
+  { target, status }: StatusAnswer,
   listed: readonly MemberInfo[],
 ): Promise<readonly string[]> {
   const { address } = target;
@@ -82,9 +82,9 @@ export const announces = ({ clientUrls }: MemberInfo, address: string): boolean 
  */
 export async function locate(
   info: MemberInfo,
-  { target: { tls, ...access }, status: { clusterId } }: Answer,
+  { target: { tls, ...access }, status: { clusterId } }: StatusAnswer,
   listed: readonly MemberInfo[],
-): Promise<Answer | Silence | undefined> {
+): Promise<StatusAnswer | Silence | undefined> {
   const targets = info.clientUrls.flatMap((url): EtcdTarget[] => {
     const { scheme, address } = endpointOf(url, 'http');
     const isElsewhere = isOwnAddress(address) && !isOwnAddress(access.address);
@@ -93,7 +93,7 @@ export async function locate(
   });
   const asked = await Promise.all(targets.map(askStatus));
   const answers = asked.filter(isAnswer);
-  const isInCluster = ({ status }: Answer): boolean => status.clusterId === clusterId;
+  const isInCluster = ({ status }: StatusAnswer): boolean => status.clusterId === clusterId;
   const found = await leadsOnlyThere(
     answers.filter((each) => isInCluster(each) && each.status.memberId === info.id),
     listed,
@@ -107,10 +107,10 @@ export async function locate(
 
 /** Charts let every member also announce the service in front of all, which leads to another member next time. */
 async function leadsOnlyThere(
-  answers: readonly Answer[],
+  answers: readonly StatusAnswer[],
   listed: readonly MemberInfo[],
-): Promise<Answer | undefined> {
-  const sharedBy = ({ target }: Answer): number => ownersOf(target.address, listed).length;
+): Promise<StatusAnswer | undefined> {
+  const sharedBy = ({ target }: StatusAnswer): number => ownersOf(target.address, listed).length;
   const [best] = answers.toSorted((a, b) => sharedBy(a) - sharedBy(b));
   const isShared = best !== undefined && sharedBy(best) > 1;
   return isShared && (await idsBehind(best, listed)).length > 1 ? undefined : best;

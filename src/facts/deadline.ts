@@ -2,10 +2,10 @@ import type { RecordedRun } from '../record/journal/recorded-run.ts';
 import { electionTimeoutMs } from './elections.ts';
 import type { Hindrance } from './hindrances.ts';
 import { joined, lengthOf, type Span, totalMs, without } from './span.ts';
-import { type Answer, isCertain, type Segment, segmentsIn } from './timeline.ts';
+import { type Certainty, isCertain, type Segment, segmentsIn } from './timeline.ts';
 
 /** Whether the time of a segment counts against a limit. */
-export type Clock = (segment: Segment) => Answer;
+export type Clock = (segment: Segment) => Certainty;
 
 /** How a wait compares with its limit. */
 export interface Deadline {
@@ -61,4 +61,4 @@ function statusOf(leastMs: number, mostMs: number, limitMs: number): Deadline['s
 }
 
 /** For time that counts at most as `answer` says, and perhaps not at all. */
-export const atMost = (answer: Answer): Answer => (answer === 'yes' ? 'unknown' : answer);
+export const atMost = (answer: Certainty): Certainty => (answer === 'yes' ? 'unknown' : answer);

@@ -1,4 +1,4 @@
-import { type Answer, succeeded } from '../record/probes.ts';
+import { type ProbeAnswer, succeeded } from '../record/probes.ts';
 import { attemptsByPlace } from './probe-outages.ts';
 import { byStart, clipped, lengthOf, overlaps, type Span } from './span.ts';
 
@@ -8,10 +8,10 @@ export interface Holding extends Span {
 }
 
 /** An attempt shows some moment between its start and its end, so only these spans are certain. */
-export function holdingsOf(answers: readonly Answer[]): Holding[] {
+export function holdingsOf(answers: readonly ProbeAnswer[]): Holding[] {
   const holdings = [...attemptsByPlace(answers)].flatMap(([place, attempts]) => {
     const streaks: Holding[] = [];
-    let first: Answer | undefined;
+    let first: ProbeAnswer | undefined;
     for (const [index, attempt] of attempts.entries()) {
       if (!succeeded(attempt)) continue;
       first ??= attempt;
@@ -30,7 +30,7 @@ export interface Overlap extends Span {
   readonly places: readonly [string, string];
 }
 
-export function overlapsOf(answers: readonly Answer[]): Overlap[] {
+export function overlapsOf(answers: readonly ProbeAnswer[]): Overlap[] {
   let open: Holding[] = [];
   return holdingsOf(answers).flatMap((holding) => {
     const earlier = open.filter((other) => overlaps(other, holding));

@@ -1,5 +1,5 @@
 import { upperMedian } from '../lib/upper-median.ts';
-import { type Answer, type ProbeLog, succeeded } from '../record/probes.ts';
+import { type ProbeAnswer, type ProbeLog, succeeded } from '../record/probes.ts';
 import { joined, lengthOf, type Span, without } from './span.ts';
 
 /** A time in which a probe succeeded nowhere. */
@@ -35,7 +35,7 @@ export function probeOutages({ answers, everyMs }: Answers): ProbeOutage[] {
   });
 }
 
-const outageOf = (startMs: number, endMs: number, isOpen: boolean, { error }: Answer) => ({
+const outageOf = (startMs: number, endMs: number, isOpen: boolean, { error }: ProbeAnswer) => ({
   startMs,
   endMs,
   isOpen,
@@ -43,7 +43,9 @@ const outageOf = (startMs: number, endMs: number, isOpen: boolean, { error }: An
 });
 
 /** For each attempt, the next one at its place. */
-function followingAttempts(answers: readonly Answer[]): Map<Answer, Answer | undefined> {
+function followingAttempts(
+  answers: readonly ProbeAnswer[],
+): Map<ProbeAnswer, ProbeAnswer | undefined> {
   return new Map(
     [...attemptsByPlace(answers).values()].flatMap((own) =>
       own.map((answer, index) => [answer, own[index + 1]] as const),
@@ -52,7 +54,7 @@ function followingAttempts(answers: readonly Answer[]): Map<Answer, Answer | und
 }
 
 /** In the order in which they began. */
-export const attemptsByPlace = (answers: readonly Answer[]): Map<string, Answer[]> =>
+export const attemptsByPlace = (answers: readonly ProbeAnswer[]): Map<string, ProbeAnswer[]> =>
   Map.groupBy(
     answers.toSorted((one, other) => one.startMs - other.startMs),
     ({ place }) => place,

@@ -7,7 +7,7 @@ import { type Hindrance, hindrancesOf } from './hindrances.ts';
 import { type CutEffect, effectOf } from './quorum.ts';
 import { clipped, contains, overlaps, type Span } from './span.ts';
 
-export type Answer = 'yes' | 'no' | 'unknown';
+export type Certainty = 'yes' | 'no' | 'unknown';
 
 /** A part of a run in which neither the voters, nor the leader, nor what hindered them changed. */
 export interface Segment extends Span {
@@ -21,9 +21,9 @@ export interface Segment extends Span {
   /** The joint effect of all of them. */
   readonly atWorst: CutEffect;
   /** Whether a majority of the voters runs and is connected, so that a healthy etcd elects a leader and commits. */
-  readonly canCommit: Answer;
+  readonly canCommit: Certainty;
   /** Whether the leader of `reign` has such a majority, and has not restarted. */
-  readonly canLead: Answer;
+  readonly canLead: Certainty;
 }
 
 /** What happened to the cluster, moment by moment. The segments follow each other without a break, and the last has no end. */
@@ -92,7 +92,7 @@ function segmentOf(run: RecordedRun, span: Span): Segment {
   const certain = hindrances.filter((hindrance) => isCertain(hindrance, span));
   const atBest = jointEffect({ voters, reign }, certain);
   const atWorst = jointEffect({ voters, reign }, hindrances);
-  const ask = (question: (effect: CutEffect) => boolean): Answer => {
+  const ask = (question: (effect: CutEffect) => boolean): Certainty => {
     if (question(atWorst)) return 'yes';
     return question(atBest) ? 'unknown' : 'no';
   };

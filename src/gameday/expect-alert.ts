@@ -2,7 +2,7 @@ import { durationMs } from '../lib/duration.ts';
 import { duration } from '../lib/format.ts';
 import { blindSince } from './ask.ts';
 import type { StageContext } from './context.ts';
-import type { Finding, StageEnd } from './judge-stage.ts';
+import type { StageFinding, StageEnd } from './judge-stage.ts';
 import { type ExpectedAlert, silence } from './plan.ts';
 import { lacksSamples } from './reading.ts';
 import { type Look, readings } from './watch-conditions.ts';
@@ -12,7 +12,7 @@ export async function expectAlert(
   context: StageContext,
   expected: ExpectedAlert,
   perform: () => Promise<StageEnd>,
-): Promise<{ end: StageEnd; findings: Finding[] }> {
+): Promise<{ end: StageEnd; findings: StageFinding[] }> {
   const startedMs = context.clock.nowMs();
   const ended = new AbortController();
   const watched = untilFiring(readings(context, silence(expected), startedMs, ended.signal));
@@ -40,7 +40,7 @@ function judgeAlert(
   looks: readonly Look[],
   end: StageEnd,
   startedMs: number,
-): Finding {
+): StageFinding {
   const { name, within } = expected;
   const causeMs = end.injectedMs ?? end.actedMs ?? startedMs;
   const fired = looks.find(({ state }) => state === 'broken');
@@ -89,7 +89,7 @@ function doubtAbout(
   return state === 'passed' ? undefined : 'the stage itself did not pass';
 }
 
-const unknown = ({ name }: ExpectedAlert, why: string): Finding => ({
+const unknown = ({ name }: ExpectedAlert, why: string): StageFinding => ({
   code: 'alert-unknown',
   state: 'inconclusive',
   text: `Whether ${name} fires in time is unknown: ${why}.`,

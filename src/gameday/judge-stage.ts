@@ -20,7 +20,7 @@ export interface StageEnd extends Pick<
 }
 
 /** What the day itself saw during a stage. */
-export interface Finding {
+export interface StageFinding {
   readonly code:
     | Blindness['code']
     | `alert-${'in-time' | 'late' | 'silent' | 'early' | 'unknown'}`
@@ -74,7 +74,7 @@ const ranking: readonly Stage['state'][] = [
 ];
 
 /** The worst state counts, but a stage that was cut short stays stopped. */
-export function withFindings(end: StageEnd, findings: readonly Finding[]): StageEnd {
+export function withFindings(end: StageEnd, findings: readonly StageFinding[]): StageEnd {
   const states = [end.state, ...findings.map(({ state }) => state)];
   const worst = ranking.findLast((state) => states.includes(state)) ?? end.state;
   return {
@@ -90,7 +90,7 @@ export function lapseFindings(
   title: string,
   { state, value }: Reading,
   blindness: Blindness | undefined,
-): Finding[] {
+): StageFinding[] {
   const seen = `${title} (${value}).`;
   if (state === 'holds') return [];
   if (state === 'no data')
@@ -103,7 +103,7 @@ export function lapseFindings(
   return [{ code: 'doubtful', state: 'inconclusive', text }];
 }
 
-export const blindFinding = (title: string, { code, text }: Blindness): Finding => ({
+export const blindFinding = (title: string, { code, text }: Blindness): StageFinding => ({
   code,
   state: 'inconclusive',
   text: `Data is missing for ${title}: ${text}.`,

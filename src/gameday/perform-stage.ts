@@ -17,7 +17,7 @@ import { readResult } from '../report/matrix/results.ts';
 import { type CellEnd, runCell } from '../run/run-cell.ts';
 import { timesOf } from './disturbances.ts';
 import { recoversWithinMs, type StageEnd, stageState } from './judge-stage.ts';
-import { current, type Place } from './place.ts';
+import { current, type Venue } from './place.ts';
 import type { Stage } from './plan.ts';
 import { problemWith } from './resolve-drill.ts';
 import { wordsOf } from './stage-words.ts';
@@ -25,7 +25,7 @@ import { wordsOf } from './stage-words.ts';
 /** Runs a stage in a process of its own. Its exit code, its events and its `run.json` say how it ended. */
 export async function performStage(
   stage: Stage,
-  atStart: Place,
+  atStart: Venue,
   stop: AbortSignal,
 ): Promise<StageEnd> {
   const place = (stage.fault ?? stage.rehearse) === undefined ? atStart : await current(atStart);
@@ -72,7 +72,7 @@ const faultBegins = ({ expect }: Stage): string =>
 /** A drill checks that every member recovers; a fault alone does not, and a majority meets the hypothesis. Exported for its test. */
 export async function afterFault(
   [fault]: readonly Fault[],
-  targets: Place['targets'],
+  targets: Venue['targets'],
   stop: AbortSignal,
   withinMs = recoversWithinMs,
 ): Promise<StageEnd> {
@@ -98,7 +98,7 @@ export async function afterFault(
 }
 
 /** An exercise has a folder, but tells its headline itself. */
-async function savedResult({ folder, headline }: CellEnd, { note }: Place) {
+async function savedResult({ folder, headline }: CellEnd, { note }: Venue) {
   if (folder === undefined || headline !== undefined) return undefined;
   try {
     return (await readResult(folder))?.json;
@@ -109,7 +109,7 @@ async function savedResult({ folder, headline }: CellEnd, { note }: Place) {
 }
 
 /** `rehearse` also passes with another patch release than that of the backup, and without data of applications. */
-function noteRehearsal({ backup, notices, versions }: RunJson, stage: Stage, place: Place): void {
+function noteRehearsal({ backup, notices, versions }: RunJson, stage: Stage, place: Venue): void {
   if (!place.isOwn && notices.includes(onlyOwnKeys)) place.note(onlyOwnKeys);
   const own = backup?.manifest?.['etcdVersion'];
   if (stage.etcd === undefined && typeof own === 'string' && own !== versions.etcd)

@@ -5,7 +5,7 @@ import { readQuota } from '../cluster/metrics.ts';
 import type { Plan } from './plan.ts';
 
 /** Where the stages of a day run. */
-export interface Place extends Identity {
+export interface Venue extends Identity {
   /** The cluster file. */
   readonly cluster: string;
   /** drill started the cluster for this day. */
@@ -33,7 +33,7 @@ export async function factsOf(members: readonly IdentifiedMember[], isOwn: boole
 }
 
 /** People replace members and restore clusters during a day. While members are missing, the old facts are the best guess. */
-export async function current(place: Place): Promise<Place> {
+export async function current(place: Venue): Promise<Venue> {
   const members = await readClusterFile(place.cluster, process.env)
     .then((places) => identifyMembers(places.map(({ target }) => ({ target }))))
     .catch(() => undefined);

@@ -7,7 +7,7 @@ import { expectAlert } from './expect-alert.ts';
 import { leftBy } from './judge-day.ts';
 import {
   blindFinding,
-  type Finding,
+  type StageFinding,
   lapseFindings,
   recoversWithinMs,
   type StageEnd,
@@ -56,7 +56,7 @@ export async function runStage(
   return { hasFailedItself: end.state === 'failed', watchedUntilMs };
 }
 
-const stoppedEarly: Finding = {
+const stoppedEarly: StageFinding = {
   code: 'stopped',
   state: 'stopped',
   text: 'The day was stopped before its effects were known.',
@@ -64,7 +64,7 @@ const stoppedEarly: Finding = {
 
 interface Performed {
   readonly end: StageEnd;
-  readonly findings: Finding[];
+  readonly findings: StageFinding[];
 }
 
 async function performAndSettle(
@@ -98,7 +98,7 @@ async function pause(context: StageContext, { for: length = '10m' }: Stage): Pro
 }
 
 /** Waits until the hypothesis holds again, so that the next stage does not inherit a break. */
-async function recover(context: StageContext): Promise<Finding[]> {
+async function recover(context: StageContext): Promise<StageFinding[]> {
   const { plan, stop, clock } = context;
   const beganMs = clock.nowMs();
   const needsWrites = [...plan.hypothesis, ...plan.stopConditions].some(({ check }) => check);
@@ -133,7 +133,7 @@ async function judgeConditions(
   context: StageContext,
   stage: Stage,
   { fromMs, worst, earlierBreaks }: Watched,
-): Promise<Finding[]> {
+): Promise<StageFinding[]> {
   const { plan, day, clock } = context;
   const judged = [...plan.hypothesis, ...plan.stopConditions].map(async (condition, index) => {
     const title = conditionTitle(condition);

@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { isToken } from '../lib/page-token.ts';
 import { parseJson } from '../lib/parse-json.ts';
 import {
-  type Answer,
+  type PageResponse,
   type Listener,
   pageAnswer,
   plainAnswer,
@@ -45,7 +45,7 @@ export const serveDay = (
 async function respond(
   request: IncomingMessage,
   { token, page, report, act }: Serving,
-): Promise<Answer> {
+): Promise<PageResponse> {
   const { pathname, searchParams } = new URL(request.url ?? '/', 'http://localhost');
   if (!isToken(searchParams.get('token') ?? '', token))
     return plainAnswer(403, 'Open the address that `drill gameday run` printed; it has a token.');

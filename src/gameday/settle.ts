@@ -4,7 +4,7 @@ import { duration } from '../lib/format.ts';
 import { unlessAborted } from '../lib/wait.ts';
 import { lookEveryMs, readSince } from './ask.ts';
 import type { StageContext } from './context.ts';
-import type { Finding } from './judge-stage.ts';
+import type { StageFinding } from './judge-stage.ts';
 import {
   asksPrometheus,
   type Condition,
@@ -27,7 +27,7 @@ export function settles({ stages }: Pick<Plan, 'stages'>, stage: Stage): boolean
 }
 
 /** Waits until the conditions show the effects of a stage that has ended. Returns what stays unknown. */
-export async function settle(context: StageContext, stage: Stage): Promise<Finding[]> {
+export async function settle(context: StageContext, stage: Stage): Promise<StageFinding[]> {
   const { plan, stop, clock } = context;
   if (stage.settle !== undefined) {
     await wait(context, durationMs(stage.settle));
@@ -48,7 +48,7 @@ export async function settle(context: StageContext, stage: Stage): Promise<Findi
   while (clock.nowMs() < untilMs && (await awaitPending(context, plan.hypothesis, untilMs)))
     // A rule that reads an alert learns at its own next evaluation that the alert fires.
     await wait(context, needed.delayMs);
-  const unsettled: Finding[] = needed.problem
+  const unsettled: StageFinding[] = needed.problem
     ? [{ code: 'unsettled', state: 'inconclusive', text: needed.problem }]
     : [];
   return [...unsettled, ...stillPending(await pendingOf(context, plan.hypothesis))];
@@ -123,7 +123,7 @@ export async function pendingOf(
   return undefined;
 }
 
-function stillPending(condition: Condition | undefined): Finding[] {
+function stillPending(condition: Condition | undefined): StageFinding[] {
   if (condition === undefined) return [];
   const text = `An alert is still pending: ${conditionTitle(condition)}.`;
   return [{ code: 'pending', state: 'inconclusive', text }];

@@ -4,13 +4,13 @@ import { oldestBackupMs } from '../backup/take/newest-backup.ts';
 import { type Duration, durationMs, durationText, formatDuration } from '../lib/duration.ts';
 import { defaultReporterFlags } from '../report/formats/create.ts';
 import { requireNewest } from './choose-backup.ts';
-import type { Place } from './place.ts';
+import type { Venue } from './place.ts';
 import type { Stage } from './plan.ts';
 import { resolveDrill, waitsOf, words } from './resolve-drill.ts';
 import { isOwnDrill } from './try-strike.ts';
 
 /** The arguments of `drill` for a stage. Throws if there is no backup to rehearse. */
-export async function wordsOf(stage: Stage, place: Place): Promise<string[]> {
+export async function wordsOf(stage: Stage, place: Venue): Promise<string[]> {
   const { drill, fault, target = 'leader', backup, rehearse = '', exercise, set = {} } = stage;
   if (drill !== undefined) return drillWords(drill, stage, place);
   if (fault !== undefined) {
@@ -30,7 +30,7 @@ export async function wordsOf(stage: Stage, place: Place): Promise<string[]> {
 /** For everything in a drill besides waiting. */
 const aroundMs = 600_000;
 
-async function drillWords(drill: string, stage: Stage, place: Place): Promise<string[]> {
+async function drillWords(drill: string, stage: Stage, place: Venue): Promise<string[]> {
   const resolved = await resolveDrill(stage);
   const { settings, forEtcd = [], timeoutMs = 0 } = resolved;
   if (isOwnDrill(stage))
@@ -42,7 +42,7 @@ async function drillWords(drill: string, stage: Stage, place: Place): Promise<st
   return ['run', drill, ...flags];
 }
 
-function rehearsalWords({ path, manifest }: KeptBackup, stage: Stage, place: Place): string[] {
+function rehearsalWords({ path, manifest }: KeptBackup, stage: Stage, place: Venue): string[] {
   const ageMs = Date.now() - Date.parse(manifest.takenAt);
   if (ageMs > oldestBackupMs)
     place.note(
@@ -63,7 +63,7 @@ const keepFlags = ({ keep, keepLast }: Stage): string[] => [
   ...(keepLast === undefined ? [] : [`--keep-last=${keepLast}`]),
 ];
 
-const clusterFlags = ({ cluster, backup, allowStop }: Place): string[] => [
+const clusterFlags = ({ cluster, backup, allowStop }: Venue): string[] => [
   '--yes',
   `--on=${cluster}`,
   ...(backup === false ? ['--without-backup'] : ['--backup', backup]),
@@ -75,4 +75,4 @@ const setFlags = (settings: readonly string[]): string[] =>
 
 const lengthFlag = (length: Duration): string[] => ['--for', durationText(durationMs(length))];
 
-const outputFlag = ({ folder }: Place): string[] => ['--output', join(folder, 'stages')];
+const outputFlag = ({ folder }: Venue): string[] => ['--output', join(folder, 'stages')];

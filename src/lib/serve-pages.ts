@@ -4,7 +4,7 @@ import { createServer as createSecureServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { DrillError, codeOf, messageOf } from './errors.ts';
 
-export interface Answer {
+export interface PageResponse {
   readonly status: number;
   readonly type: 'text/html' | 'text/plain';
   readonly body: string;
@@ -18,7 +18,7 @@ export interface Listener {
 
 /** Serves pages whose addresses have a token, so browsers neither cache them nor name them to other sites. */
 export async function servePages(
-  respond: (request: IncomingMessage) => Promise<Answer>,
+  respond: (request: IncomingMessage) => Promise<PageResponse>,
   { address, port }: Listener,
   tls?: { readonly cert: Buffer; readonly key: Buffer },
 ): Promise<{ readonly port: number } & AsyncDisposable> {
@@ -48,9 +48,13 @@ export async function servePages(
   };
 }
 
-export const pageAnswer = (body: string): Answer => ({ status: 200, type: 'text/html', body });
+export const pageAnswer = (body: string): PageResponse => ({
+  status: 200,
+  type: 'text/html',
+  body,
+});
 
-export const plainAnswer = (status: number, body: string): Answer => ({
+export const plainAnswer = (status: number, body: string): PageResponse => ({
   status,
   type: 'text/plain',
   body,

@@ -7,7 +7,7 @@ import { readText, sizeLimits } from '../lib/read-text.ts';
 import { type Plan, planFile, plannedSeeds, readPlan } from '../record/plan.ts';
 import { amount } from '../lib/format.ts';
 import { type EarlierResult, isIn, readEarlier } from '../report/matrix/earlier-results.ts';
-import type { Finding, MergeInputs, NamedRun } from '../report/matrix/merge-inputs.ts';
+import type { MatrixFinding, MergeInputs, NamedRun } from '../report/matrix/merge-inputs.ts';
 import {
   emptyRuns,
   filesIn,
@@ -116,7 +116,7 @@ async function withNamedRuns(runs: readonly RunResult[], earlier: readonly Earli
 function replacedBy(plans: readonly Plan[], runs: readonly RunResult[], files: readonly string[]) {
   const planned = plannedSeeds(plans);
   const paths = [...files, ...runs.map(({ folder }) => join(folder, sep))];
-  return ({ kind, id, progress }: Finding): boolean =>
+  return ({ kind, id, progress }: MatrixFinding): boolean =>
     kind === 'cell'
       ? planned.has(id) || runs.filter(({ cell }) => cell === id).length > progress
       : kind === 'folder' && paths.some((path) => path.startsWith(join(id, sep)));
@@ -125,7 +125,7 @@ function replacedBy(plans: readonly Plan[], runs: readonly RunResult[], files: r
 const savedDay = daySchema.partial().required({ state: true });
 
 /** A game day may fail although all its drills passed. */
-function dayFinding(path: string): Finding {
+function dayFinding(path: string): MatrixFinding {
   const saved = explained(
     () => savedDay.parse(JSON.parse(readText(path, sizeLimits.recorded))),
     (why) => `Could not read ${path}: ${why}`,
@@ -149,8 +149,8 @@ function dayFinding(path: string): Finding {
   };
 }
 
-function folderFindings(folders: readonly string[]): Finding[] {
-  const gap = (folder: string, text: string): Finding => ({
+function folderFindings(folders: readonly string[]): MatrixFinding[] {
+  const gap = (folder: string, text: string): MatrixFinding => ({
     kind: 'folder',
     id: resolve(folder),
     progress: 0,
@@ -171,11 +171,11 @@ function folderFindings(folders: readonly string[]): Finding[] {
 async function unfinishedComparisons(
   folders: readonly string[],
   earlier: readonly EarlierResult[],
-): Promise<Finding[]> {
+): Promise<MatrixFinding[]> {
   const findings = filesIn(folders, [planFile])
     .map((path) => dirname(path))
     .filter((place) => readPlan(place)?.isComparison)
-    .map(async (place): Promise<Finding[]> => {
+    .map(async (place): Promise<MatrixFinding[]> => {
       const ids = (await readRuns([place])).map(({ json }) => json.run);
       const result = earlier.find((each) => each.isComparison && dirname(each.path) === place);
       const before = result?.findings.find(({ kind }) => kind === 'comparison');

@@ -40,7 +40,7 @@ export const probeObservations = {
 type Recorded<N extends keyof typeof probeObservations> = Readonly<
   z.infer<(typeof probeObservations)[N]> & { t: number }
 >;
-export type Answer = Recorded<'probe-answer'>;
+export type ProbeAnswer = Recorded<'probe-answer'>;
 export type KeyWrite = Recorded<'probe-key'>;
 export type ReadBack = Recorded<'probe-read-back'>;
 
@@ -48,9 +48,9 @@ export type ReadBack = Recorded<'probe-read-back'>;
 export interface ProbeLog {
   readonly name: string;
   readonly everyMs: number;
-  readonly answers: readonly Answer[];
+  readonly answers: readonly ProbeAnswer[];
   readonly keyWrites: readonly KeyWrite[];
   readonly readBacks: readonly ReadBack[];
 }
 
-export const succeeded = ({ error }: Answer): boolean => error === undefined;
+export const succeeded = ({ error }: ProbeAnswer): boolean => error === undefined;

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Cluster } from '../cluster/cluster.ts';
 import { count } from '../lib/format.ts';
-import type { Answer } from './desk.ts';
+import type { Responder } from './desk.ts';
 import { examine, type Patient, readMissing } from './examine.ts';
 import { type Exercise, filled, type Names, type Situation } from './exercise.ts';
 import { leaderOf } from './leader.ts';
@@ -19,7 +19,7 @@ export interface Case {
 
 /** The next hint for the state of the cluster. */
 export const hint =
-  (about: Case): Answer =>
+  (about: Case): Responder =>
   async (_, say) => {
     const { exercise, names, patient, record, nowMs } = about;
     const text = nextHint(exercise, await situationOf(patient.cluster), names, record);
@@ -36,7 +36,7 @@ export const hint =
 
 /** What works and what does not. `onFixed` is called each time the cluster is found repaired. */
 export const check =
-  (about: Case, signal: AbortSignal, onFixed: () => void): Answer =>
+  (about: Case, signal: AbortSignal, onFixed: () => void): Responder =>
   async (_, say) => {
     const findings = await examine(about.patient, say, signal);
     for (const { ok, text } of findings) say(`  ${ok ? '✓' : '✗'} ${text}`);
@@ -49,7 +49,7 @@ export const check =
 
 /** What happened, and the recommended commands. */
 export const solution =
-  ({ exercise, names, record, nowMs }: Case): Answer =>
+  ({ exercise, names, record, nowMs }: Case): Responder =>
   async (_, say) => {
     record.solutionMs ??= nowMs();
     const [{ title, commands }] = exercise.solutions;

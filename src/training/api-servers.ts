@@ -8,7 +8,7 @@ import { quoted } from '../lib/advice.ts';
 import { allSettled } from '../lib/all-settled.ts';
 import { apiServerName } from '../load/kubernetes/api.ts';
 import { awaitObjects, type ServedMember, serveMember } from '../run/api-server-clients.ts';
-import type { Answer } from './desk.ts';
+import type { Responder } from './desk.ts';
 
 export interface ApiServersContext {
   readonly engine: Engine;
@@ -64,7 +64,7 @@ function kubeconfig(served: readonly ServedMember[]) {
 
 /** The command `apiserver` of the trainee's shell. */
 export const apiServerCommand =
-  (served: readonly ServedMember[], signal: AbortSignal): Answer =>
+  (served: readonly ServedMember[], signal: AbortSignal): Responder =>
   async ([verb, name], say) => {
     const chosen = served.find(({ server }) => server.member === name);
     if (verb !== 'restart' || !chosen) {

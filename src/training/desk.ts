@@ -9,8 +9,8 @@ import type { TrainingRecord } from './record.ts';
 import { askedCommands, requests } from './trainee-container.ts';
 
 /** Answers a command of the trainee: prints lines with `say`, and returns the exit code. */
-export type Answer = (words: readonly string[], say: (line: string) => void) => Promise<number>;
-export type Answers = Readonly<Record<(typeof askedCommands)[number], Answer>>;
+export type Responder = (words: readonly string[], say: (line: string) => void) => Promise<number>;
+export type Responders = Readonly<Record<(typeof askedCommands)[number], Responder>>;
 
 /** Begins a line that ends an answer, with its exit code. */
 const end = '\u0004';
@@ -19,7 +19,7 @@ const end = '\u0004';
 export async function openDesk(
   container: Docker.Container,
   session: Session,
-  answers: Answers,
+  answers: Responders,
   { commands }: Pick<TrainingRecord, 'commands'>,
   nowMs: () => number,
   fail: (error: unknown) => void,
@@ -40,7 +40,7 @@ export async function openDesk(
       .run(`[ -p ${pipe} ] && printf %s ${text} | timeout 2 sh -c 'cat >${pipe}'`)
       .catch(fail);
   };
-  const answer = async (to: string, name: keyof Answers, words: string[]): Promise<void> => {
+  const answer = async (to: string, name: keyof Responders, words: string[]): Promise<void> => {
     const saying: Promise<void>[] = [];
     const say = (line: string): void => void saying.push(reply(to, [line]));
     const code = await answers[name](words, say).catch((error: unknown) => {

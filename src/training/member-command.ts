@@ -4,7 +4,7 @@ import type { Member } from '../cluster/member.ts';
 import { parseLogLine } from '../cluster/parse-log.ts';
 import type { Session } from '../cluster/session.ts';
 import type { EtcdImage } from '../docker/engine.ts';
-import type { Answer } from './desk.ts';
+import type { Responder } from './desk.ts';
 import { tailOf } from './desk.ts';
 import { nextStartOf } from './member-files.ts';
 
@@ -29,7 +29,7 @@ interface Desk {
 
 /** The command `member` of the trainee's shell. */
 export const memberCommand =
-  ({ members, images, shell, logFolder }: Desk): Answer =>
+  ({ members, images, shell, logFolder }: Desk): Responder =>
   async ([verb, name, ...more], say) => {
     if (verb === undefined) {
       for (const member of members) say(`${member.name}  ${stateOf(member)}`);

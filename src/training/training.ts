@@ -21,7 +21,7 @@ import { transferLeadership } from '../steps/transfer-leadership.ts';
 import { check, countLost, hint, solution } from './answers.ts';
 import { apiServerCommand, startApiServers } from './api-servers.ts';
 import { type Debriefing, foundAtEnd, wentOn } from './debriefing.ts';
-import { type Answers, openDesk } from './desk.ts';
+import { type Responders, openDesk } from './desk.ts';
 import { examine } from './examine.ts';
 import { type Exercise, filled, type Names } from './exercise.ts';
 import { memberCommand } from './member-command.ts';
@@ -193,7 +193,7 @@ async function open(
   await shell.must(`printf %s ${quoted(page)} >/etc/page`);
   const fixed = new AbortController();
   const restarted = new AbortController();
-  const answers: Answers = {
+  const answers: Responders = {
     member: memberCommand({ members: cluster.members, images: plan.images, shell, logFolder }),
     apiserver: apiServerCommand(apiServers, signal),
     hint: hint(about),

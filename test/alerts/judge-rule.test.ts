@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { Finding, State } from '../../src/alerts/finding.ts';
+import type { RuleFinding, State } from '../../src/alerts/finding.ts';
 import type { Rule } from '../../src/alerts/read-rules.ts';
 import { summaryOf } from '../../src/alerts/summary.ts';
 import { type Change, firing, judged, minute, ruleOf, valuesOf } from '../fixtures/alert-tests.ts';
@@ -38,7 +38,7 @@ test('a rule that fires, clears and stays silent is right', () => {
 });
 
 /** The code and state, the rule, the test and how it went, and the message. */
-const answers: [Finding['code'], State, Rule, string, Change | null, string][] = [
+const answers: [RuleFinding['code'], State, Rule, string, Change | null, string][] = [
   [
     'false-alarm',
     'wrong',
@@ -317,7 +317,7 @@ describe('a false alarm', () => {
 describe('what Prometheus says of other outages, sizes and certificates', () => {
   const guarded = { ...quorum, expr: 'etcd_server_has_leader == 0 and up > 0' };
   const inUse = ruleOf('etcd_mvcc_db_total_size_in_use_in_bytes > 1e8');
-  test.for<[Rule, Change, Finding['code'], string]>([
+  test.for<[Rule, Change, RuleFinding['code'], string]>([
     [quorum, { silentOutages: ['two'] }, 'silent-in-outage', 'once two of three members stay down'],
     [quorum, { silentOutages: ['all'] }, 'silent-in-outage', 'once all members stay down'],
     [guarded, { silentOutages: ['all', 'only-up'] }, 'fired', 'all members down need another rule'],

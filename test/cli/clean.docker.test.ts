@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { docker, onEngine } from '../fixtures/docker/docker.ts';
-import { newRun } from '../fixtures/docker/pods.ts';
+import { newRun } from '../fixtures/docker/members.ts';
 import { drill } from '../fixtures/drill.ts';
 
 test('with a name, removes nothing of other runs, not even a disk without a file', async () => {

@@ -4,7 +4,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { connectEngine } from '../../src/docker/connect-engine.ts';
 import { ensureToolbox } from '../../src/docker/images/ensure-toolbox.ts';
 import { docker } from '../fixtures/docker/docker.ts';
-import { etcdOf } from '../fixtures/docker/pods.ts';
+import { etcdOf } from '../fixtures/docker/members.ts';
 import { drill, endingWithReasons, startRun } from '../fixtures/drill.ts';
 import { passedUnlessStalled } from '../fixtures/passed-unless-stalled.ts';
 import { temporaryFolder } from '../fixtures/snapshots.ts';

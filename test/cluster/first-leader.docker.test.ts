@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { startPods } from '../fixtures/docker/pods.ts';
+import { startMembers } from '../fixtures/docker/members.ts';
 
 test('reports a member that never starts, with the end of its log, and leaves no containers', async () => {
-  const starting = startPods(
+  const starting = startMembers(
     { members: 1, extraFlags: ['--listen-metrics-urls=http://192.0.2.1:1'] },
     { etcd: 'deb:trixie', name: 'broken' },
   );

@@ -9,25 +9,25 @@ import { labels } from '../../src/docker/engine.ts';
 import { partition } from '../../src/faults/network/partition.ts';
 import { kill } from '../../src/faults/process/kill.ts';
 import type { JournalEvent } from '../../src/record/journal/events.ts';
-import { type Pods, etcdOf, healthy, startPods } from '../fixtures/docker/pods.ts';
+import { type TestMembers, etcdOf, healthy, startMembers } from '../fixtures/docker/members.ts';
 import { until } from '../fixtures/until.ts';
 
 const oldVersion = 'deb:bookworm';
 const newVersion = 'deb:trixie';
 
-let pods: Pods;
+let etcds: TestMembers;
 beforeAll(async () => {
-  pods = await startPods({}, { etcd: oldVersion, name: 'member' });
+  etcds = await startMembers({}, { etcd: oldVersion, name: 'member' });
   const put = { kind: 'put', key: 'kept', value: 'through everything' } as const;
-  const { client } = pods.cluster.member('m1');
+  const { client } = etcds.cluster.member('m1');
   await until('an acknowledged write', 30_000, async () => {
     const { status } = await client.perform(put, { deadlineMs: 5000 });
     return status === 'ok' || undefined;
   });
 });
-afterAll(() => pods?.[Symbol.asyncDispose]());
+afterAll(() => etcds?.[Symbol.asyncDispose]());
 
-const member = (name: string): Member => pods.cluster.member(name);
+const member = (name: string): Member => etcds.cluster.member(name);
 
 /** A serializable read, which the member answers from its own data. */
 const localValue = async (one: Member): Promise<unknown> => {
@@ -37,7 +37,7 @@ const localValue = async (one: Member): Promise<unknown> => {
 };
 
 const statesOf = (name: string, since: number): string[] =>
-  pods.events
+  etcds.events
     .slice(since)
     .flatMap((event) =>
       event.type === 'member.state' && event.member === name ? [event.state] : [],
@@ -47,7 +47,7 @@ const statesOf = (name: string, since: number): string[] =>
 async function keepsAddressAndData(act: (m1: Member) => Promise<void>): Promise<string[]> {
   const m1 = member('m1');
   const place = { address: m1.address, port: m1.clientAddress };
-  const since = pods.events.length;
+  const since = etcds.events.length;
   await act(m1);
   await healthy(m1);
   expect({ address: m1.address, port: m1.clientAddress }).toEqual(place);
@@ -57,7 +57,7 @@ async function keepsAddressAndData(act: (m1: Member) => Promise<void>): Promise<
 
 describe('a member', () => {
   test('reports its version, its peers and its leader after the start', async () => {
-    const started = pods.events.find(({ type }) => type === 'cluster.started');
+    const started = etcds.events.find(({ type }) => type === 'cluster.started');
     expect(started).toMatchObject({
       members: ['m1', 'm2', 'm3'].map((name) => ({
         name,
@@ -67,12 +67,12 @@ describe('a member', () => {
         peerAddress: expect.stringMatching(/^[\d.]+:2380$/) as string,
       })),
     });
-    const leader = await pods.cluster.leader();
-    expect(pods.cluster.view()).toMatchObject({ leader: leader.name });
-    expect(pods.cluster.except(leader)).toHaveLength(2);
+    const leader = await etcds.cluster.leader();
+    expect(etcds.cluster.view()).toMatchObject({ leader: leader.name });
+    expect(etcds.cluster.except(leader)).toHaveLength(2);
     // From its log, which arrives later.
     await expect
-      .poll(() => pods.events, { timeout: 30_000 })
+      .poll(() => etcds.events, { timeout: 30_000 })
       .toContainEqual(expect.objectContaining({ type: 'elected', member: leader.name }));
   });
 
@@ -158,11 +158,11 @@ describe('a member', () => {
 
   test('that exits by itself is recorded with its exit code and last log line', async () => {
     const m1 = member('m1');
-    const since = pods.events.length;
-    const container = pods.engine.docker.getContainer(`drill-${pods.run}-m1`);
+    const since = etcds.events.length;
+    const container = etcds.engine.docker.getContainer(`drill-${etcds.run}-m1`);
     await container.kill({ signal: 'SIGABRT' }); // not requested by drill
     await expect.poll(() => m1.state, { timeout: 30_000 }).toBe('exited');
-    expect(pods.events.slice(since)).toContainEqual(
+    expect(etcds.events.slice(since)).toContainEqual(
       expect.objectContaining({
         type: 'member.state',
         member: 'm1',
@@ -173,7 +173,7 @@ describe('a member', () => {
     await m1.start();
     await healthy(m1);
     await expect
-      .poll(() => readFileSync(join(pods.logFolder, 'm1.log'), 'utf8'), { timeout: 30_000 })
+      .poll(() => readFileSync(join(etcds.logFolder, 'm1.log'), 'utf8'), { timeout: 30_000 })
       .toContain('SIGABRT: abort');
   });
 
@@ -182,18 +182,18 @@ describe('a member', () => {
     [
       'before its old container was removed',
       async (name: string) => {
-        const container = pods.engine.docker.getContainer(name);
+        const container = etcds.engine.docker.getContainer(name);
         const same = sameOptions(await container.inspect());
         await rename(name);
-        await pods.engine.docker.createContainer(same);
+        await etcds.engine.docker.createContainer(same);
       },
     ],
   ])('whose restart was interrupted %s is repaired by `drill fault heal`', async (_, die) => {
-    const name = `drill-${pods.run}-m1`;
+    const name = `drill-${etcds.run}-m1`;
     const states = await keepsAddressAndData(async (m1) => {
       await m1.stop();
       await die(name);
-      const { members } = await revertRun(pods.engine, pods.run);
+      const { members } = await revertRun(etcds.engine, etcds.run);
       expect(members).toEqual([{ member: 'm1', done: 'started' }]);
       expect(await containersOf('m1')).toEqual([`/${name}`]);
       await m1.stop();
@@ -203,27 +203,29 @@ describe('a member', () => {
   });
 
   test('keeps its container if the new one cannot be created', async () => {
-    const name = `drill-${pods.run}-m1`;
-    const container = pods.engine.docker.getContainer(name);
+    const name = `drill-${etcds.run}-m1`;
+    const container = etcds.engine.docker.getContainer(name);
     const before = (await container.inspect()).Id;
     const create = (): Promise<never> => Promise.reject(new Error('no space left on device'));
-    await expect(replaceContainer(pods.engine, container, create)).rejects.toThrow('no space left');
+    await expect(replaceContainer(etcds.engine, container, create)).rejects.toThrow(
+      'no space left',
+    );
     expect(await container.inspect()).toMatchObject({ Id: before, State: { Running: true } });
   });
 
   test('can be restarted with another version, with the same address and data', async () => {
-    const image = await etcdOf(pods.engine, newVersion);
+    const image = await etcdOf(etcds.engine, newVersion);
     const states = await keepsAddressAndData(async (m1) => {
       await m1.restart({ image });
       await healthy(m1);
       expect(m1.image.version).toBe('3.5.16');
       expect((await m1.admin.status()).version).toBe('3.5.16');
       // The cluster version is still 3.4, so a downgrade is possible.
-      await m1.restart({ image: await etcdOf(pods.engine, oldVersion) });
+      await m1.restart({ image: await etcdOf(etcds.engine, oldVersion) });
     });
     expect(states).toEqual(['stopped', 'starting', 'running', 'stopped', 'starting', 'running']);
     expect(
-      pods.events.filter((event) => 'name' in event && event.name === 'version'),
+      etcds.events.filter((event) => 'name' in event && event.name === 'version'),
     ).toMatchObject([
       { name: 'version', member: 'm1', data: { from: '3.4.23', to: '3.5.16' } },
       { name: 'version', member: 'm1', data: { from: '3.5.16', to: '3.4.23' } },
@@ -233,51 +235,53 @@ describe('a member', () => {
 
 describe('membership changes', () => {
   test('add a learner, record that it is one, remove it, and leave no containers', async () => {
-    const learner = await pods.cluster.add({ learner: true });
+    const learner = await etcds.cluster.add({ learner: true });
     expect(learner.name).toBe('m4');
     await expect
       .poll(() => localValue(learner), { timeout: 30_000 })
       .toContain('through everything');
     const listed = await member('m1').admin.memberList();
     expect(listed.filter((each) => each.isLearner)).toHaveLength(1);
-    expect(pods.cluster.members.map(({ name }) => name)).toEqual(['m1', 'm2', 'm3', 'm4']);
+    expect(etcds.cluster.members.map(({ name }) => name)).toEqual(['m1', 'm2', 'm3', 'm4']);
     const viewsOf = (name: string) =>
-      pods.events.filter((event) => event.type === 'view' && event.member === name);
+      etcds.events.filter((event) => event.type === 'view' && event.member === name);
     // It may answer before it has read the member list.
     await expect
       .poll(() => viewsOf('m4'), { timeout: 30_000 })
       .toContainEqual(expect.objectContaining({ learner: true }));
     expect(viewsOf('m1')[0]).not.toHaveProperty('learner');
 
-    const since = pods.events.length;
-    await pods.cluster.remove(learner);
+    const since = etcds.events.length;
+    await etcds.cluster.remove(learner);
     expect(statesOf('m4', since)).toEqual(['removed']);
-    expect(pods.cluster.members.map(({ name }) => name)).toEqual(['m1', 'm2', 'm3']);
+    expect(etcds.cluster.members.map(({ name }) => name)).toEqual(['m1', 'm2', 'm3']);
     expect(await member('m1').admin.memberList()).toHaveLength(3);
     expect(await podOf('m4')).toEqual([]);
   });
 
   test('add a voter with a new name', async () => {
-    const voter = await pods.cluster.add();
+    const voter = await etcds.cluster.add();
     expect(voter.name).toBe('m5');
     await healthy(voter);
-    await pods.cluster.converges({ within: '30s' });
-    await pods.cluster.remove(voter);
-    await expect(pods.cluster.remove(voter)).rejects.toThrow('m5 is not a member of this cluster.');
-    await pods.cluster.converges({ within: '30s' });
-    expect(pods.cluster.members.map(({ name }) => name)).toEqual(['m1', 'm2', 'm3']);
+    await etcds.cluster.converges({ within: '30s' });
+    await etcds.cluster.remove(voter);
+    await expect(etcds.cluster.remove(voter)).rejects.toThrow(
+      'm5 is not a member of this cluster.',
+    );
+    await etcds.cluster.converges({ within: '30s' });
+    expect(etcds.cluster.members.map(({ name }) => name)).toEqual(['m1', 'm2', 'm3']);
   });
 
   test('end the faults of a removed member', async () => {
-    const [leaving, m1] = [await pods.cluster.add(), member('m1')];
+    const [leaving, m1] = [await etcds.cluster.add(), member('m1')];
     await healthy(leaving);
-    const cut = await pods.cluster.inject(partition([leaving], [m1]));
-    const killed = await pods.cluster.inject(kill([leaving]));
-    const since = pods.events.length;
-    await pods.cluster.remove(leaving);
+    const cut = await etcds.cluster.inject(partition([leaving], [m1]));
+    const killed = await etcds.cluster.inject(kill([leaving]));
+    const since = etcds.events.length;
+    await etcds.cluster.remove(leaving);
     await killed.heal();
     await cut.heal();
-    const ended = pods.events.slice(since).map(({ type }) => type);
+    const ended = etcds.events.slice(since).map(({ type }) => type);
     expect(ended.filter((type) => type.startsWith('fault.'))).toEqual([
       'fault.healing',
       'fault.healed',
@@ -293,30 +297,32 @@ describe('a missing leader is a violation', () => {
   test('without a quorum no leader is elected, and restarted members converge', async () => {
     const [m2, m3] = [member('m2'), member('m3')];
     await Promise.all([m2.kill(), m3.kill()]);
-    await expect(pods.cluster.elects({ within: '2s', other: member('m2') })).rejects.toMatchObject({
-      code: 1,
-    });
-    await expect(pods.cluster.converges({ within: '1s' })).rejects.toMatchObject({ code: 1 });
+    await expect(etcds.cluster.elects({ within: '2s', other: member('m2') })).rejects.toMatchObject(
+      {
+        code: 1,
+      },
+    );
+    await expect(etcds.cluster.converges({ within: '1s' })).rejects.toMatchObject({ code: 1 });
     await Promise.all([m2.start(), m3.start()]);
-    await pods.cluster.converges({ within: '30s' });
-    const changes = pods.events.filter((event: JournalEvent) => event.type === 'leader');
+    await etcds.cluster.converges({ within: '30s' });
+    const changes = etcds.events.filter((event: JournalEvent) => event.type === 'leader');
     expect(changes.some((event) => event.type === 'leader' && event.leader === null)).toBe(true);
   });
 });
 
 test('`drill fault heal` restarts what it can, and names a member that cannot be repaired', async () => {
   await member('m2').kill();
-  await pods.engine.docker.getContainer(`drill-${pods.run}-m3`).remove({ force: true });
-  await expect(revertRun(pods.engine, pods.run)).rejects.toThrow(
-    `m3 of ${pods.run} has no etcd container and cannot be repaired`,
+  await etcds.engine.docker.getContainer(`drill-${etcds.run}-m3`).remove({ force: true });
+  await expect(revertRun(etcds.engine, etcds.run)).rejects.toThrow(
+    `m3 of ${etcds.run} has no etcd container and cannot be repaired`,
   );
-  const { State } = await pods.engine.docker.getContainer(`drill-${pods.run}-m2`).inspect();
+  const { State } = await etcds.engine.docker.getContainer(`drill-${etcds.run}-m2`).inspect();
   expect(State.Running).toBe(true);
 });
 
 /** The first step of `replaceContainer`. */
 const rename = (name: string): Promise<unknown> =>
-  pods.engine.docker.getContainer(name).rename({ name: `${name}-replaced` });
+  etcds.engine.docker.getContainer(name).rename({ name: `${name}-replaced` });
 
 /** The names of the member's containers, without its sidecar. */
 const containersOf = async (name: string): Promise<string[]> =>
@@ -324,12 +330,12 @@ const containersOf = async (name: string): Promise<string[]> =>
 
 /** With the sidecar. */
 async function podOf(name: string): Promise<string[]> {
-  const filters = { label: [`${labels.run}=${pods.run}`, `${labels.member}=${name}`] };
-  const listed = await pods.engine.docker.listContainers({ all: true, filters });
+  const filters = { label: [`${labels.run}=${etcds.run}`, `${labels.member}=${name}`] };
+  const listed = await etcds.engine.docker.listContainers({ all: true, filters });
   return listed.flatMap(({ Names }) => Names);
 }
 
 async function commandOf(name: string): Promise<string[]> {
-  const { Config } = await pods.engine.docker.getContainer(`drill-${pods.run}-${name}`).inspect();
+  const { Config } = await etcds.engine.docker.getContainer(`drill-${etcds.run}-${name}`).inspect();
   return [Config.Entrypoint ?? []].flat();
 }

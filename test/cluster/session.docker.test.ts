@@ -4,7 +4,7 @@ import { type Session, openSession } from '../../src/cluster/session.ts';
 import { connectEngine } from '../../src/docker/connect-engine.ts';
 import { labels } from '../../src/docker/engine.ts';
 import { ensureToolbox } from '../../src/docker/images/ensure-toolbox.ts';
-import { silently } from '../fixtures/docker/pods.ts';
+import { silently } from '../fixtures/docker/members.ts';
 
 const engine = await connectEngine({ env: process.env });
 const started: Docker.Container[] = [];

@@ -7,7 +7,7 @@ import { stallsFile, watchStalls } from '../../src/cluster/stalls.ts';
 import { connectEngine } from '../../src/docker/connect-engine.ts';
 import { ensureToolbox } from '../../src/docker/images/ensure-toolbox.ts';
 import type { JournalEvent } from '../../src/record/journal/events.ts';
-import { newRun, silently, startPods } from '../fixtures/docker/pods.ts';
+import { newRun, silently, startMembers } from '../fixtures/docker/members.ts';
 import { until } from '../fixtures/until.ts';
 
 const engine = await connectEngine({ env: process.env });
@@ -53,14 +53,14 @@ test('records stalls of the Docker host and of drill itself', async () => {
 });
 
 test('records that threads of etcd waited for a processor', async () => {
-  const pods = await startPods({ members: 1 }, { name: 'starved' });
-  const [member] = pods.cluster.members;
+  const started = await startMembers({ members: 1 }, { name: 'starved' });
+  const [member] = started.cluster.members;
   // On the same processor, the kernel runs an idle thread next to a busy one about once a second.
   const burn = `-e '1 while time < $^T + 5'`;
   await member?.session.must(`ln -s "$(command -v perl)" /tmp/etcd
 taskset -c 0 perl ${burn} & taskset -c 0 chrt --idle 0 /tmp/etcd ${burn} & wait`);
-  await pods[Symbol.asyncDispose]();
-  const stalls = pods.events.filter((event) => event.type === 'stall' && event.member === 'm1');
+  await started[Symbol.asyncDispose]();
+  const stalls = started.events.filter((event) => event.type === 'stall' && event.member === 'm1');
   expect(stalls.filter((event) => 'lastedMs' in event && event.lastedMs > 400)).not.toEqual([]);
-  expect(pods.events.filter((event) => event.type === 'warning')).toEqual([]);
+  expect(started.events.filter((event) => event.type === 'warning')).toEqual([]);
 });

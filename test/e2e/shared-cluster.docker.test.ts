@@ -9,7 +9,7 @@ import { connectEngine } from '../../src/docker/connect-engine.ts';
 import { type EtcdClient, openClient } from '../../src/etcd/client.ts';
 import { advisedIn } from '../fixtures/advised-in.ts';
 import { docker, onEngine } from '../fixtures/docker/docker.ts';
-import { etcdOf } from '../fixtures/docker/pods.ts';
+import { etcdOf } from '../fixtures/docker/members.ts';
 import { drill, endingWithReasons, startDrill, startRun } from '../fixtures/drill.ts';
 import { startOtherApplication } from '../fixtures/other-application.ts';
 import { passedUnlessStalled } from '../fixtures/passed-unless-stalled.ts';

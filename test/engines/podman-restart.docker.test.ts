@@ -4,7 +4,7 @@ import { connectEngine } from '../../src/docker/connect-engine.ts';
 import { resolveEtcdImage } from '../../src/docker/images/resolve-etcd-image.ts';
 import { startPodman } from '../fixtures/docker/daemon.ts';
 import { docker } from '../fixtures/docker/docker.ts';
-import { silently } from '../fixtures/docker/pods.ts';
+import { silently } from '../fixtures/docker/members.ts';
 import { drill, startDrill } from '../fixtures/drill.ts';
 import { temporaryFolder } from '../fixtures/snapshots.ts';
 import { until } from '../fixtures/until.ts';

@@ -6,7 +6,7 @@ import { labels } from '../../src/docker/engine.ts';
 import { ensureToolbox } from '../../src/docker/images/ensure-toolbox.ts';
 import { resolveEtcdImage } from '../../src/docker/images/resolve-etcd-image.ts';
 import { docker, faultRules } from '../fixtures/docker/docker.ts';
-import { silently } from '../fixtures/docker/pods.ts';
+import { silently } from '../fixtures/docker/members.ts';
 import { drill, startDrill } from '../fixtures/drill.ts';
 import { freePort } from '../fixtures/free-port.ts';
 import { temporaryFolder } from '../fixtures/snapshots.ts';

@@ -4,14 +4,14 @@ import { expect, test } from 'vitest';
 import type { SurveyedMember } from '../../src/cluster/external/survey.ts';
 import { requireLinks } from '../../src/cluster/external/warnings.ts';
 import { accessFolder } from '../../src/cluster/tls-flags.ts';
-import { healthy, startPods } from '../fixtures/docker/pods.ts';
+import { healthy, startMembers } from '../fixtures/docker/members.ts';
 import { drill } from '../fixtures/drill.ts';
 import { temporaryFolder } from '../fixtures/snapshots.ts';
 
 test('breaks nothing while followers cannot reach each other', { timeout: 240_000 }, async () => {
   using folder = temporaryFolder();
-  await using pods = await startPods({}, { name: 'cut-followers' });
-  const { cluster, run } = pods;
+  await using started = await startMembers({}, { name: 'cut-followers' });
+  const { cluster, run } = started;
   const [file, plan] = [join(folder.path, 'staging.yaml'), join(folder.path, 'day.yaml')];
   await drill(['attach', '--label', `io.etcd-drill.run=${run}`, '--save', file]);
   const writes = [{ check: 'writes', maxGap: '30s' }];
@@ -44,8 +44,8 @@ test('breaks nothing while followers cannot reach each other', { timeout: 240_00
 });
 
 test('breaks nothing while a peer certificate has expired', async () => {
-  await using pods = await startPods({ tls: true }, { name: 'expired-peer' });
-  const { members, authority, member } = pods.cluster;
+  await using started = await startMembers({ tls: true }, { name: 'expired-peer' });
+  const { members, authority, member } = started.cluster;
   const surveyed = members.map(
     ({ client: { target } }) => ({ target, info: {} }) as SurveyedMember,
   );

@@ -3,7 +3,7 @@ import { clearNetwork } from '../../src/cluster/external/kept-network.ts';
 import { connectEngine } from '../../src/docker/connect-engine.ts';
 import { ensureToolbox } from '../../src/docker/images/ensure-toolbox.ts';
 import { runOnce } from '../../src/docker/run-once.ts';
-import { silently } from '../fixtures/docker/pods.ts';
+import { silently } from '../fixtures/docker/members.ts';
 
 test.for([
   ['d411:', false],

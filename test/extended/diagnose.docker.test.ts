@@ -10,7 +10,7 @@ import { readMetrics } from '../../src/etcd/read-metrics.ts';
 import { zones } from '../../src/faults/network/zones.ts';
 import { clockSkew } from '../../src/faults/time/clock-skew.ts';
 import { docker } from '../fixtures/docker/docker.ts';
-import { startPods } from '../fixtures/docker/pods.ts';
+import { startMembers } from '../fixtures/docker/members.ts';
 import { until } from '../fixtures/until.ts';
 
 /** A cluster without TLS and users that nobody backs up. */
@@ -164,16 +164,16 @@ test.each<Case>([
     during: (cluster) => write(cluster, 200, 10),
   },
 ])('finds $finds', { timeout: 180_000 }, async ({ finds, spec, etcd, ...broken }) => {
-  await using pods = await startPods(spec, { name: 'diagnose', ...(etcd && { etcd }) });
-  const found = await findings(pods.cluster, broken);
+  await using started = await startMembers(spec, { name: 'diagnose', ...(etcd && { etcd }) });
+  const found = await findings(started.cluster, broken);
   const rules = found.map(({ rule }) => rule).filter((rule) => !usual.includes(rule));
   expect(rules, JSON.stringify(found)).toEqual(finds);
 });
 
 test('the commands against a full database make room', { timeout: 180_000 }, async () => {
   const spec = { quotaBytes: 16 * mebibyte };
-  await using pods = await startPods(spec, { name: 'diagnose' });
-  const { cluster } = pods;
+  await using started = await startMembers(spec, { name: 'diagnose' });
+  const { cluster } = started;
   const before = async (): Promise<void> => {
     // Old revisions of the same keys.
     for (let round = 0; round < 5; round++) await write(cluster, 5, mebibyte);
@@ -195,8 +195,8 @@ test('the commands against a full database make room', { timeout: 180_000 }, asy
 
 // How long it takes decides whether it is a finding.
 test('sees a defragmentation, and how long it took', { timeout: 180_000 }, async () => {
-  await using pods = await startPods({ members: 1 }, { name: 'diagnose' });
-  const { client, admin } = pods.cluster.member('m1');
+  await using started = await startMembers({ members: 1 }, { name: 'diagnose' });
+  const { client, admin } = started.cluster.member('m1');
   const before = await readMetrics(client.target);
   await admin.defragment();
   const after = await readMetrics(client.target);

@@ -7,7 +7,7 @@ import { leasedFaults } from '../../soak/leased-faults.ts';
 import { connectEngine } from '../../src/docker/connect-engine.ts';
 import { ensureToolbox } from '../../src/docker/images/ensure-toolbox.ts';
 import { startObserver } from '../fixtures/docker/observer.ts';
-import { silently } from '../fixtures/docker/pods.ts';
+import { silently } from '../fixtures/docker/members.ts';
 
 test('after `kill -9` of ten runs with different faults, every fault is reverted in time and no containers are left', async () => {
   const engine = await connectEngine({ env: process.env });

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { readManifest } from '../../src/backup/take/manifest.ts';
 import { docker } from '../fixtures/docker/docker.ts';
-import { startPods } from '../fixtures/docker/pods.ts';
+import { startMembers } from '../fixtures/docker/members.ts';
 import { drill } from '../fixtures/drill.ts';
 import { temporaryFolder } from '../fixtures/snapshots.ts';
 import { until } from '../fixtures/until.ts';
@@ -10,9 +10,9 @@ test(
   'the backup of a survivor names a member that was restarted without a quorum',
   { timeout: 180_000 },
   async () => {
-    await using pods = await startPods({ members: 5 }, { name: 'survivor' });
+    await using started = await startMembers({ members: 5 }, { name: 'survivor' });
     using folder = temporaryFolder();
-    const { member } = pods.cluster;
+    const { member } = started.cluster;
     const [survivor, restarted] = [member('m4'), member('m5')];
     await docker(['kill', ...['m1', 'm2', 'm3', 'm5'].map((name) => member(name).etcdContainer)]);
     await docker(['start', restarted.etcdContainer]);

@@ -8,11 +8,11 @@ import type { Cluster } from '../../src/cluster/cluster.ts';
 import type { Member } from '../../src/cluster/member.ts';
 import { exitCode } from '../../src/lib/errors.ts';
 import { snapshot } from '../../src/etcd/snapshot.ts';
-import { type Pods, startPods } from '../fixtures/docker/pods.ts';
+import { type TestMembers, startMembers } from '../fixtures/docker/members.ts';
 import { ofNewerRelease, temporaryFolder, written } from '../fixtures/snapshots.ts';
 
 const folder = temporaryFolder();
-let pods: Pods;
+let started: TestMembers;
 let cluster: Cluster;
 let leader: Member;
 let victim: Member;
@@ -37,12 +37,12 @@ async function saved(): Promise<string> {
 
 beforeAll(async () => {
   // Long enough that no leader changes by chance: it is what decides between a panic and wrong data.
-  pods = await startPods({ heartbeatMs: 500, electionMs: 5000 }, { name: 'alone' });
-  cluster = pods.cluster;
+  started = await startMembers({ heartbeatMs: 500, electionMs: 5000 }, { name: 'alone' });
+  cluster = started.cluster;
 }, 240_000);
 afterAll(async () => {
   folder[Symbol.dispose]();
-  await pods?.[Symbol.asyncDispose]();
+  await started?.[Symbol.asyncDispose]();
 });
 
 const rebuilt = new Set<Member>();

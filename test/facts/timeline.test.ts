@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { type Answer, segmentAt, timelineOf } from '../../src/facts/timeline.ts';
+import { type Certainty, segmentAt, timelineOf } from '../../src/facts/timeline.ts';
 import type { JournalEvent } from '../../src/record/journal/events.ts';
 import { down, fault, flapping, observation } from '../assertions/support/cases.ts';
 import {
@@ -20,14 +20,14 @@ const runWith = (...events: JournalEvent[]) =>
   runOf({ events: [...election('m1', 2, 0), ...events] });
 
 /** Each answer of `canCommit`, with the time from which it holds. */
-const answersOf = (run: ReturnType<typeof runOf>): [number, Answer][] =>
+const answersOf = (run: ReturnType<typeof runOf>): [number, Certainty][] =>
   timelineOf(run)
     .filter(({ canCommit }, nth, all) => canCommit !== all[nth - 1]?.canCommit)
     .map(({ startMs, canCommit }) => [startMs, canCommit]);
 
 const cutM3 = fault('cut m3 off', [5000, 50_000], { cut: isolate(['m3']) });
 
-test.for<[string, JournalEvent[], [number, Answer][]]>([
+test.for<[string, JournalEvent[], [number, Certainty][]]>([
   ['a cut of a minority', cutM3, []],
   [
     'a cut is unknown while it is injected and reverted',

@@ -4,7 +4,7 @@ import { expect, test, vi } from 'vitest';
 import { checkOwnCluster } from '../../src/gameday/check-plan.ts';
 import { findMistakes, zoneProblem } from '../../src/gameday/find-mistakes.ts';
 import { identityOf } from '../../src/backup/take/newest-backup.ts';
-import type { Place } from '../../src/gameday/place.ts';
+import type { Venue } from '../../src/gameday/place.ts';
 import { wordsOf } from '../../src/gameday/stage-words.ts';
 import { type Plan, planSchema } from '../../src/gameday/plan.ts';
 import { resolveDrill } from '../../src/gameday/resolve-drill.ts';
@@ -112,7 +112,7 @@ test("the day names an etcd setting of a user's drill, whose steps may use the p
   writeFileSync(drill, `export { default } from ${flapping};`);
   const stage = { drill, set: { preVote: 'off' } };
   expect(await findMistakes(plan({ stages: [stage] }))).toEqual([]);
-  const note = vi.fn<Place['note']>();
+  const note = vi.fn<Venue['note']>();
   const place = { ...identityOf([]), cluster: 'c.yaml', isOwn: true, backup: false } as const;
   await wordsOf(stage, { ...place, folder: folder.path, nowMs: () => 0, print() {}, note });
   expect(note.mock.calls).toEqual([

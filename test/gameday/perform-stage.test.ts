@@ -16,7 +16,7 @@ import { newestOf } from '../../src/backup/take/newest-backup.ts';
 import { faultsOf } from '../../src/facts/faults.ts';
 import { requireNewest } from '../../src/gameday/choose-backup.ts';
 import { afterFault, performStage, resultOf } from '../../src/gameday/perform-stage.ts';
-import { current, type Place } from '../../src/gameday/place.ts';
+import { current, type Venue } from '../../src/gameday/place.ts';
 import type { Stage } from '../../src/gameday/plan.ts';
 import { removePractice } from '../../src/gameday/practice-cluster.ts';
 import { wordsOf } from '../../src/gameday/stage-words.ts';
@@ -107,7 +107,7 @@ test.for([
 });
 
 /** Of a cluster with five members. */
-function placeIn(folder: string): Place {
+function placeIn(folder: string): Venue {
   const cluster = join(folder, 'staging.yaml');
   const members = [1, 2, 3, 4, 5].map((port) => ({ endpoint: `127.0.0.1:${port}` }));
   writeFileSync(cluster, JSON.stringify({ members }));

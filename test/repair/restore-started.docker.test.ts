@@ -8,7 +8,7 @@ import type { Member } from '../../src/cluster/member.ts';
 import { snapshot } from '../../src/etcd/snapshot.ts';
 import type { Phase } from '../../src/lib/phase.ts';
 import { openSnapshot } from '../../src/backup/snapshot/open-snapshot.ts';
-import { type Pods, leftoversOf, startPods } from '../fixtures/docker/pods.ts';
+import { type TestMembers, leftoversOf, startMembers } from '../fixtures/docker/members.ts';
 
 let folder: string;
 beforeAll(() => {
@@ -38,35 +38,35 @@ function recorded(): { phase: Phase; names: string[] } {
 }
 
 describe('a cluster of three members', { timeout: 60_000 }, () => {
-  let pods: Pods;
+  let etcds: TestMembers;
   let path: string;
   beforeAll(async () => {
-    pods = await startPods({}, { name: 'restore' });
-    const { members } = pods.cluster;
+    etcds = await startMembers({}, { name: 'restore' });
+    const { members } = etcds.cluster;
     const [first] = members;
     if (!first) throw new Error('there is no member');
     await put(first, 'saved');
     path = await saved(first, 'snapshot.db');
     await put(first, 'later');
   }, 120_000);
-  afterAll(() => pods?.[Symbol.asyncDispose](), 60_000);
+  afterAll(() => etcds?.[Symbol.asyncDispose](), 60_000);
 
   test('has a new identity and the data of the snapshot on every member after a restore', async () => {
-    const { members } = pods.cluster;
+    const { members } = etcds.cluster;
     const before = await Promise.all(members.map(({ admin }) => admin.status()));
     const { phase, names } = recorded();
-    await restoreMembers(pods.cluster, { snapshot: path }, phase);
+    await restoreMembers(etcds.cluster, { snapshot: path }, phase);
     expect(names).toEqual(['stop', 'restore', 'start', 'elect']);
     const after = await Promise.all(members.map(({ admin }) => admin.status()));
     expect(await Promise.all(members.map(valueAt))).toEqual(['saved', 'saved', 'saved']);
     expect(new Set([...before, ...after].map(({ memberId }) => memberId)).size).toBe(6);
     expect(after.every(({ revision }) => revision === (before[0]?.revision ?? 0) - 1)).toBe(true);
-    await pods.cluster.converges({ within: '10s' });
+    await etcds.cluster.converges({ within: '10s' });
   });
 
   test('has its revision bumped and compacted on request', async () => {
-    await restoreMembers(pods.cluster, { snapshot: path, bump: 1000 }, recorded().phase);
-    const [first] = pods.cluster.members;
+    await restoreMembers(etcds.cluster, { snapshot: path, bump: 1000 }, recorded().phase);
+    const [first] = etcds.cluster.members;
     const { revision } = (await first?.admin.status()) ?? { revision: 0 };
     expect(revision).toBeGreaterThan(1000);
     expect(await first?.admin.hashKv()).toMatchObject({ compactRevision: revision });
@@ -77,7 +77,7 @@ describe('a cluster of three members', { timeout: 60_000 }, () => {
     bytes.writeUInt8(bytes.readUInt8(5000) ^ 1, 5000);
     const flipped = join(folder, 'flipped.db');
     writeFileSync(flipped, bytes);
-    const { members } = pods.cluster;
+    const { members } = etcds.cluster;
     await Promise.all(members.map((member) => member.kill()));
     const [first] = members;
     if (!first) throw new Error('there is no member');
@@ -95,20 +95,20 @@ describe('a cluster of three members', { timeout: 60_000 }, () => {
     );
     expect(await hashOf()).toEqual(before);
     await Promise.all(members.map((member) => member.start()));
-    await pods.cluster.converges({ within: '20s' });
+    await etcds.cluster.converges({ within: '20s' });
     expect(await valueAt(first)).toBe('saved');
-    const left = await leftoversOf(pods.engine, pods.run);
+    const left = await leftoversOf(etcds.engine, etcds.run);
     expect(left.filter((name) => !/-(m\d|m\d-net|m\d-data|helper|net)$/.test(name))).toEqual([]);
   });
 
   test('is not restored while a member is running', async () => {
-    await expect(restoreStopped(pods.cluster.members, { snapshot: path })).rejects.toThrow(
+    await expect(restoreStopped(etcds.cluster.members, { snapshot: path })).rejects.toThrow(
       'm1 is running, and its files can only be replaced while it is not: stop it first.',
     );
   });
 
   test('can be created from a snapshot without a first start', async () => {
-    await using copy = await startPods(
+    await using copy = await startMembers(
       { members: 1 },
       { name: 'filled', fill: (members) => restoreStopped(members, { snapshot: path }) },
     );
@@ -117,8 +117,8 @@ describe('a cluster of three members', { timeout: 60_000 }, () => {
 });
 
 test('learners become voters in the restored cluster', async () => {
-  await using pods = await startPods({ members: 1 }, { name: 'learner' });
-  const { cluster } = pods;
+  await using etcds = await startMembers({ members: 1 }, { name: 'learner' });
+  const { cluster } = etcds;
   const first = cluster.member('m1');
   const learner = await cluster.add({ learner: true });
   expect(cluster.voters()).toEqual([first]);
@@ -133,27 +133,27 @@ test('learners become voters in the restored cluster', async () => {
   });
   expect(termAtStart).toBe(0);
   expect(cluster.voters()).toEqual([first, learner]);
-  const changes = pods.events.flatMap((event) => (event.type === 'membership' ? [event] : []));
+  const changes = etcds.events.flatMap((event) => (event.type === 'membership' ? [event] : []));
   expect(changes.map(({ member, standing }) => `${member} ${standing}`)).toEqual([
     'm2 learner',
     'm2 voter',
   ]);
-  const terms = pods.events.flatMap((event) => (event.type === 'leader' ? [event.term] : []));
+  const terms = etcds.events.flatMap((event) => (event.type === 'leader' ? [event.term] : []));
   expect(terms.filter((term) => term === 0)).toEqual([]);
   await cluster.converges({ within: '10s' });
 }, 90_000);
 
 test('restores etcd 3.3 with its etcdctl, the WAL to a separate disk, and on a full disk', async () => {
   const disk = 300 * 1024 * 1024;
-  await using pods = await startPods(
+  await using etcds = await startMembers(
     { members: 1, disks: { data: disk, wal: disk } },
     { etcd: 'deb:bullseye', name: 'restore33' },
   );
-  const member = pods.cluster.member('m1');
+  const member = etcds.cluster.member('m1');
   await put(member, 'saved');
   const path = await saved(member, 'of-3.3.db');
   await put(member, 'later');
-  await restoreMembers(pods.cluster, { snapshot: path }, recorded().phase);
+  await restoreMembers(etcds.cluster, { snapshot: path }, recorded().phase);
   expect(await valueAt(member)).toBe('saved');
   const left = await member.files((files) =>
     files.must('ls -dA /data/etcd/* /wal/etcd* /wal/etcd/*'),
@@ -163,6 +163,6 @@ test('restores etcd 3.3 with its etcdctl, the WAL to a separate disk, and on a f
   // The disk is full of old data, which has to go first.
   await member.kill();
   await member.files((files) => files.run('cat /dev/zero >/data/etcd/member/old', 60_000));
-  await restoreMembers(pods.cluster, { snapshot: path }, recorded().phase);
+  await restoreMembers(etcds.cluster, { snapshot: path }, recorded().phase);
   expect(await valueAt(member)).toBe('saved');
 }, 120_000);

@@ -15,25 +15,25 @@ import { judgeSaved } from '../../src/run/judge-saved.ts';
 import { openRecorder } from '../../src/run/recorder.ts';
 import { UndoStack } from '../../src/lib/undo-stack.ts';
 import { eventually } from '../../src/lib/wait.ts';
-import { type Pods, silently, startPods } from '../fixtures/docker/pods.ts';
+import { type TestMembers, silently, startMembers } from '../fixtures/docker/members.ts';
 import { runOf } from '../fixtures/run-builder.ts';
 
-let pods: Pods;
+let etcds: TestMembers;
 let m1: Member;
 let folder: string;
 beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), 'drill-epochs-'));
-  pods = await startPods({ members: 1 }, { name: 'epochs' });
-  m1 = pods.cluster.member('m1');
+  etcds = await startMembers({ members: 1 }, { name: 'epochs' });
+  m1 = etcds.cluster.member('m1');
 }, 120_000);
 afterAll(async () => {
-  await pods?.[Symbol.asyncDispose]();
+  await etcds?.[Symbol.asyncDispose]();
   rmSync(folder, { recursive: true });
 }, 60_000);
 
 /** Runs a program of the etcd image in the member's container. */
 async function runInEtcd(...command: string[]): Promise<string> {
-  const container = pods.engine.docker.getContainer(m1.etcdContainer);
+  const container = etcds.engine.docker.getContainer(m1.etcdContainer);
   const exec = await container.exec({
     Cmd: command,
     AttachStdout: true,
@@ -63,10 +63,10 @@ async function saveAndRestore(name: string, ...flags: string[]): Promise<number>
 
 /** Replaces the member's data with a restored folder. The member must not be running. */
 async function replaceData(name: string): Promise<void> {
-  const { docker } = pods.engine;
+  const { docker } = etcds.engine;
   const { Mounts } = await docker.getContainer(m1.etcdContainer).inspect();
   const disk = Mounts.find(({ Destination }) => Destination === '/data')?.Name;
-  const toolbox = await ensureToolbox({ engine: pods.engine, announce: silently });
+  const toolbox = await ensureToolbox({ engine: etcds.engine, announce: silently });
   const container = await docker.createContainer({
     Image: toolbox,
     Entrypoint: ['sh', '-c', `rm -rf /data/etcd && mv /data/${name} /data/etcd`],
@@ -97,7 +97,7 @@ test('a restore, a forced cluster and a restore with a revision bump under load 
   const { signal } = new AbortController();
   const others = { leases: { clients: 3 }, lock: { clients: 3 } };
   const spec = loadSpec({ clients: 5, ratePerSecond: 200, ...others });
-  const clients = await startClients(pods.cluster, spec, 11, recorder, undo);
+  const clients = await startClients(etcds.cluster, spec, 11, recorder, undo);
   const waitForWrites = async (more: number): Promise<void> => {
     const enough = clients.progress().acknowledgedWrites + more;
     await eventually(
@@ -109,7 +109,7 @@ test('a restore, a forced cluster and a restore with a revision bump under load 
     await replaceData(name);
     await m1.start();
   };
-  const begin = clients.beginEpoch.bind(clients, pods.cluster);
+  const begin = clients.beginEpoch.bind(clients, etcds.cluster);
 
   await waitForWrites(50);
   const first = await saveAndRestore('first');
@@ -137,7 +137,7 @@ test('a restore, a forced cluster and a restore with a revision bump under load 
     compactRevision: bumpedTo,
   });
   await waitForWrites(50);
-  await clients.recordFinalState(pods.cluster);
+  await clients.recordFinalState(etcds.cluster);
   expect(await undo.unwind(10_000)).toEqual([]);
   await recorder.history.close();
   await recorder.close();

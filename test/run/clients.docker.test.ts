@@ -12,18 +12,18 @@ import { startClients } from '../../src/run/clients.ts';
 import { probePrefix, startProbe } from '../../src/run/create-stage.ts';
 import { openRecorder } from '../../src/run/recorder.ts';
 import { UndoStack } from '../../src/lib/undo-stack.ts';
-import { type Pods, startPods } from '../fixtures/docker/pods.ts';
+import { type TestMembers, startMembers } from '../fixtures/docker/members.ts';
 import { runOf } from '../fixtures/run-builder.ts';
 import { until } from '../fixtures/until.ts';
 
-let pods: Pods;
+let started: TestMembers;
 let folder: string;
 beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), 'drill-clients-'));
-  pods = await startPods({}, { name: 'clients' });
+  started = await startMembers({}, { name: 'clients' });
 }, 120_000);
 afterAll(async () => {
-  await pods?.[Symbol.asyncDispose]();
+  await started?.[Symbol.asyncDispose]();
   rmSync(folder, { recursive: true });
 }, 60_000);
 
@@ -37,7 +37,7 @@ describe('a probe', { timeout: 30_000 }, () => {
     const recorded: Operation[] = [];
     {
       await using _ = startProbe(
-        pods.cluster.members,
+        started.cluster.members,
         () => performance.now(),
         (operation) => recorded.push(operation),
       );
@@ -73,7 +73,7 @@ describe('a probe', { timeout: 30_000 }, () => {
 });
 
 test('clients, watches and the final read follow members that join and leave', async () => {
-  const { cluster } = pods;
+  const { cluster } = started;
   const { history, nowMs, ...recorder } = openRecorder(
     folder,
     () => undefined,
@@ -126,7 +126,10 @@ test('clients, watches and the final read follow members that join and leave', a
   await history.close();
 
   const recorded = readHistory(join(folder, 'history.bin'));
-  const events = [...recorder.events, ...pods.events.filter(({ type }) => type === 'membership')];
+  const events = [
+    ...recorder.events,
+    ...started.events.filter(({ type }) => type === 'membership'),
+  ];
   const run = { ...runOf({ events }), history: recorded };
   expect(membersAt(run, Infinity)).toEqual(['m2', 'm3', 'm4']);
   expect(votersAt(run, Infinity)).toEqual(['m2', 'm3', 'm4']);

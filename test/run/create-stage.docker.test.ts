@@ -8,9 +8,9 @@ import { createStage } from '../../src/run/create-stage.ts';
 import { openRecorder, type Recorder } from '../../src/run/recorder.ts';
 import { UndoStack } from '../../src/lib/undo-stack.ts';
 import { scenario } from '../../src/run/scenario.ts';
-import { type Pods, startPods } from '../fixtures/docker/pods.ts';
+import { type TestMembers, startMembers } from '../fixtures/docker/members.ts';
 
-let pods: Pods;
+let started: TestMembers;
 let m1: Member;
 let folder: string;
 let recorder: Recorder;
@@ -23,11 +23,11 @@ beforeAll(async () => {
       throw error;
     },
   );
-  pods = await startPods({ members: 1 }, { name: 'stage' });
-  m1 = pods.cluster.member('m1');
+  started = await startMembers({ members: 1 }, { name: 'stage' });
+  m1 = started.cluster.member('m1');
 }, 120_000);
 afterAll(async () => {
-  await pods?.[Symbol.asyncDispose]();
+  await started?.[Symbol.asyncDispose]();
   rmSync(folder, { recursive: true });
 }, 60_000);
 
@@ -52,7 +52,7 @@ function stageWith(undo: UndoStack) {
     members: 1,
   };
   const signal = new AbortController().signal;
-  const context = { cell, seed: 1, folder, cluster: pods.cluster, recorder, undo, signal };
+  const context = { cell, seed: 1, folder, cluster: started.cluster, recorder, undo, signal };
   return createStage(
     { ...context, images: [image], electionMs: 1000, operations: 0, onStep: () => undefined },
     {

@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { rebuildMember } from '../../src/steps/rebuild-member.ts';
 import type { Cluster } from '../../src/cluster/cluster.ts';
-import { type Pods, startPods } from '../fixtures/docker/pods.ts';
+import { type TestMembers, startMembers } from '../fixtures/docker/members.ts';
 
-let pods: Pods;
+let started: TestMembers;
 let cluster: Cluster;
 const steps: string[] = [];
 const step = <T>(title: string, body: () => Promise<T>): Promise<T> => {
@@ -13,10 +13,10 @@ const step = <T>(title: string, body: () => Promise<T>): Promise<T> => {
 const observed: string[] = [];
 const observe = (name: string): void => void observed.push(name);
 beforeAll(async () => {
-  pods = await startPods({}, { name: 'rebuild' });
-  cluster = pods.cluster;
+  started = await startMembers({}, { name: 'rebuild' });
+  cluster = started.cluster;
 });
-afterAll(() => pods?.[Symbol.asyncDispose]());
+afterAll(() => started?.[Symbol.asyncDispose]());
 
 test('gives a member without data the data of the cluster, and keeps its address', async () => {
   const leader = await cluster.leader();
@@ -38,7 +38,7 @@ test('gives a member without data the data of the cluster, and keeps its address
     `Let ${member.name} catch up`,
   ]);
   expect(observed).toEqual(['promotion']);
-  const changes = pods.events.flatMap((event) => (event.type === 'membership' ? [event] : []));
+  const changes = started.events.flatMap((event) => (event.type === 'membership' ? [event] : []));
   expect(changes.map(({ standing }) => standing)).toEqual(['out', 'learner', 'voter']);
   expect({ address: member.address, port: member.clientAddress }).toEqual(place);
   const own = { kind: 'range', key: 'k', serializable: true } as const;
@@ -65,7 +65,7 @@ test('rejects a rebuild if no other member is running', async () => {
 });
 
 test('removes one of two members before it stops it', { tags: ['long'] }, async () => {
-  await using two = await startPods({ members: 2 }, { name: 'rebuild-two' });
+  await using two = await startMembers({ members: 2 }, { name: 'rebuild-two' });
   const [member] = two.cluster.except(await two.cluster.leader());
   if (!member) throw new Error('there is no follower');
   await rebuildMember({ cluster: two.cluster, step, observe }, member);

@@ -7,7 +7,7 @@ import { untilRestored } from '../fixtures/as-before.ts';
 import { drill } from '../fixtures/drill.ts';
 import { keptCluster } from '../fixtures/docker/kept-cluster.ts';
 import { type Observer, startObserver } from '../fixtures/docker/observer.ts';
-import { hostOf, silently } from '../fixtures/docker/pods.ts';
+import { hostOf, silently } from '../fixtures/docker/members.ts';
 import { type Cell, type Way, tryCell, tryClean } from './cell.ts';
 import { printTable } from './print-table.ts';
 import { knownRefusals } from './refusals.ts';

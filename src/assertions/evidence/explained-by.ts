@@ -1,4 +1,4 @@
-import type { BareFinding, Finding } from '../../checker/result.ts';
+import type { BareFinding, HistoryFinding } from '../../checker/result.ts';
 import { type FlawId, knownFlaws } from '../../etcd/releases/known-flaws.ts';
 import { fixesOf, hasFlaw } from '../../etcd/releases/releases.ts';
 import { electionsOf } from '../../facts/elections.ts';
@@ -39,7 +39,7 @@ const wrongEvents = ['event-missing', 'event-not-in-log'];
 export function knownBugsIn(
   run: RecordedRun,
   findings: readonly BareFinding[],
-): (finding: BareFinding & Partial<Pick<Finding, 'operations'>>) => KnownBug | undefined {
+): (finding: BareFinding & Partial<Pick<HistoryFinding, 'operations'>>) => KnownBug | undefined {
   const expiries = findings
     .flatMap(({ kind, atMs }) => (kind === 'early-expiry' ? atMs : []))
     .toSorted((one, other) => one - other);

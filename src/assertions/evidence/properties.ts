@@ -4,7 +4,7 @@ import { allUnknown, judgeHistory } from '../../checker/judge.ts';
 import {
   type PropertyResult,
   maxFindings,
-  type Finding,
+  type HistoryFinding,
   type PropertyName,
 } from '../../checker/result.ts';
 import { epochTitle, firstRevision } from '../../record/history/epoch.ts';
@@ -201,7 +201,7 @@ function mergeOne(property: PropertyName, epochs: readonly EpochResults[]): Prop
   return { ...base, state: 'not-exercised', reason: reasonsOf(all, 'not-exercised') };
 }
 
-function findingsOf({ title, result }: TitledResult): Finding[] {
+function findingsOf({ title, result }: TitledResult): HistoryFinding[] {
   if (result.state !== 'illegal') return [];
   return result.findings.map((finding) => ({
     ...finding,

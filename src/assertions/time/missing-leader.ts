@@ -5,7 +5,7 @@ import { canAskMajority, timesWithoutLeader } from '../../facts/leader-reports.t
 import { isKeptFromQuorum } from '../../facts/service.ts';
 import { joined, lengthOf, longestOf, overlaps, type Span, without } from '../../facts/span.ts';
 import {
-  type Answer,
+  type Certainty,
   hasQuorum,
   isCertain,
   jointEffect,
@@ -86,7 +86,7 @@ export function judgeLeaderless(
 }
 
 /** A crash excuses no time without a leader, unless a fault had left the cluster nothing to spare. */
-function mustHaveLeader(segment: Segment): Answer {
+function mustHaveLeader(segment: Segment): Certainty {
   if (!canAskMajority(segment) || isKeptFromQuorum(segment)) return 'no';
   const { hindrances, canCommit } = segment;
   if (hindrances.some(({ cause }) => cause === 'fault')) return canCommit;

@@ -1,7 +1,7 @@
 import { text } from 'node:stream/consumers';
 import { describeMember } from '../../cluster/external/describe/describe-member.ts';
 import type { MemberDescription } from '../../cluster/external/describe/description.ts';
-import { machineName, type Place } from '../../cluster/external/identify-members.ts';
+import { machineName, type MemberLocation } from '../../cluster/external/identify-members.ts';
 import { overlookedFolders, strandedMembers } from '../../diagnosis/data/unserved.ts';
 import type { Disk, MemberFolder } from '../../diagnosis/state/disk.ts';
 import { openAdmin } from '../../etcd/admin.ts';
@@ -16,7 +16,7 @@ import { runBeside } from './run-beside.ts';
 
 /** A member of a cluster file. */
 export interface Holder extends Pick<Disk, 'serves'> {
-  readonly place: Place;
+  readonly place: MemberLocation;
 }
 
 /** Lists the `member` folders of these members, and counts the keys of those that the cluster may lack. Changes nothing. */
@@ -57,7 +57,7 @@ async function countStored(member: MemberDescription, { path }: MemberFolder): P
   return (await openSnapshot(source, { skipHashCheck: true })).keys;
 }
 
-async function countServed({ target }: Place): Promise<number> {
+async function countServed({ target }: MemberLocation): Promise<number> {
   await using client = openClient(target);
   return await openAdmin(client).countKeys(0);
 }

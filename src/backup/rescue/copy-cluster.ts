@@ -2,7 +2,7 @@ import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describeMember } from '../../cluster/external/describe/describe-member.ts';
 import { type MemberDescription, runsAs } from '../../cluster/external/describe/description.ts';
-import { machineName, type Place } from '../../cluster/external/identify-members.ts';
+import { machineName, type MemberLocation } from '../../cluster/external/identify-members.ts';
 import { openClient } from '../../etcd/client.ts';
 import { allSettled } from '../../lib/all-settled.ts';
 import { codeOf, DrillError, messageOf } from '../../lib/errors.ts';
@@ -16,7 +16,7 @@ import { settleLog } from './wal/live-log.ts';
 
 /** A copy of the files of a member. That of an unreachable one is empty. */
 export interface Copied extends Source {
-  readonly place: Place;
+  readonly place: MemberLocation;
   readonly state: 'running' | 'stopped' | 'unreachable';
   /** It runs, and served a snapshot. */
   readonly answers?: boolean;
@@ -26,11 +26,11 @@ export interface Copied extends Source {
 
 /** Copies the files of the members in a cluster file, whether or not they run. Throws if none can be reached. */
 export async function copyCluster(
-  places: readonly Place[],
+  places: readonly MemberLocation[],
   { work, warn, signal }: Pick<Surroundings, 'work' | 'warn' | 'signal'>,
 ): Promise<Copied[]> {
   const failures: string[] = [];
-  const copy = async (place: Place, at: number): Promise<Copied> => {
+  const copy = async (place: MemberLocation, at: number): Promise<Copied> => {
     const to = join(work, `member-${at}`);
     try {
       return await copyOne(place, to, { warn, signal });
@@ -66,7 +66,7 @@ function refuseFull(error: unknown, folder: string): void {
 
 /** The database of a running member changes while it is copied, so etcd is asked for a snapshot first. */
 async function copyOne(
-  place: Place,
+  place: MemberLocation,
   to: string,
   { warn, signal }: Pick<Surroundings, 'warn' | 'signal'>,
 ): Promise<Copied> {
@@ -114,7 +114,7 @@ async function copyStillDatabase(
 
 /** Returns why not: a member without a quorum may not answer, or accept no password. */
 async function saveSnapshot(
-  { target }: Place,
+  { target }: MemberLocation,
   path: string,
   signal: AbortSignal | undefined,
 ): Promise<string | undefined> {

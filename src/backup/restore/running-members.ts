@@ -20,7 +20,7 @@ export interface Address {
  * `used`: the same, but a member of this host has run in its cluster before; `accepted`: something that does not say what it is; `silent`: stopped or unreachable; `unresolvable`: the host name has
  * no address.
  */
-export type Answer =
+export type AddressState =
   | 'running'
   | 'restored'
   | 'used'
@@ -29,7 +29,7 @@ export type Answer =
   | 'silent'
   | 'unresolvable';
 export interface Probed extends Address {
-  readonly answer: Answer;
+  readonly answer: AddressState;
 }
 
 export const addressesOf = (urls: readonly string[], { isUnrelated = false } = {}): Address[] =>
@@ -116,10 +116,10 @@ const answersWithinMs = 2000;
 const refusals = new Set(['ECONNREFUSED', 'ECONNRESET']);
 const unresolvables = new Set(['ENOTFOUND', 'EAI_AGAIN', 'EAI_FAIL', 'EAI_NONAME', 'EAI_NODATA']);
 
-const answerOf = ({ host, port }: Address): Promise<Answer> =>
+const answerOf = ({ host, port }: Address): Promise<AddressState> =>
   new Promise((resolve) => {
     const socket = connect({ host, port });
-    const end = (answer: Answer): void => {
+    const end = (answer: AddressState): void => {
       socket.destroy();
       resolve(answer);
     };
@@ -138,7 +138,7 @@ const listed = z
   .min(1);
 
 /** Asks a peer port for the members of its cluster. */
-async function whoIs({ url }: Address, restored: readonly RestoredId[]): Promise<Answer> {
+async function whoIs({ url }: Address, restored: readonly RestoredId[]): Promise<AddressState> {
   try {
     const response = await fetch(new URL('members', `${url}/`), {
       signal: AbortSignal.timeout(answersWithinMs),

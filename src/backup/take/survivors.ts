@@ -2,7 +2,7 @@ import { openAdmin } from '../../etcd/admin.ts';
 import { byCluster } from '../../etcd/by-cluster.ts';
 import { type EtcdClient, openClient } from '../../etcd/client.ts';
 import { explainSilence } from '../../etcd/explain-silence.ts';
-import { type Answer, askStatus, isAnswer, locate } from '../../etcd/locate-member.ts';
+import { type StatusAnswer, askStatus, isAnswer, locate } from '../../etcd/locate-member.ts';
 import { DrillError, messageOf } from '../../lib/errors.ts';
 
 /** A member to ask for a snapshot. */
@@ -49,7 +49,7 @@ export async function survivors(
 }
 
 /** A replaced host may have started a new, empty cluster, which has a leader. */
-function refuseSeveral(answers: readonly Answer[]): void {
+function refuseSeveral(answers: readonly StatusAnswer[]): void {
   const { clusters, text } = byCluster(
     answers.map(({ target, status: { clusterId, revision } }) => ({
       endpoint: `${target.address} at revision ${revision}`,
@@ -63,7 +63,7 @@ function refuseSeveral(answers: readonly Answer[]): void {
 }
 
 /** A learner starts no election, so it goes on naming a leader that is gone. */
-function refuseLeader(answers: readonly Answer[]): void {
+function refuseLeader(answers: readonly StatusAnswer[]): void {
   const led = answers.find(({ status }) => status.leader !== undefined && !status.isLearner);
   if (led)
     throw new DrillError(
@@ -76,7 +76,7 @@ export const noPassword =
   'Without a quorum etcd accepts no password. Give no user (`--user`, ETCDCTL_USER or the cluster file), but the certificate of one such as root with `--cert` and `--key`. Or use `drill rescue`, which reads the files of the members.';
 
 /** Members that answer at the addresses in the member list. */
-async function otherMembers(answers: readonly Answer[]): Promise<Answer[]> {
+async function otherMembers(answers: readonly StatusAnswer[]): Promise<StatusAnswer[]> {
   const first = answers.find(({ status }) => !status.isLearner) ?? answers[0];
   if (first === undefined) return [];
   await using client = openClient(first.target);

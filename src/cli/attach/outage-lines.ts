@@ -1,5 +1,5 @@
 import { whyMistyped } from '../../cluster/external/find/misnamed.ts';
-import type { Place } from '../../cluster/external/identify-members.ts';
+import type { MemberLocation } from '../../cluster/external/identify-members.ts';
 import { type Attendance, outageOf } from '../../cluster/external/read-attendance.ts';
 import { explainOutage, isDown } from '../../diagnosis/down/explain-down.ts';
 import { SeveralClusters } from '../../etcd/by-cluster.ts';
@@ -11,7 +11,7 @@ import { tableOf } from './table.ts';
 
 /** What `attach` prints about a cluster with members that are down. */
 export function outageLines(
-  places: readonly Place[],
+  places: readonly MemberLocation[],
   attendance: Attendance,
   clusterFile: string,
 ): string[] {

@@ -1,4 +1,4 @@
-import { type Diagnosis, type Finding, speedRules } from '../../diagnosis/diagnose.ts';
+import { type Diagnosis, type ClusterFinding, speedRules } from '../../diagnosis/diagnose.ts';
 import { answering } from '../../diagnosis/members.ts';
 import type { Problem } from '../../diagnosis/rule.ts';
 import type { ClusterState } from '../../diagnosis/state.ts';
@@ -18,11 +18,11 @@ export function diagnosisText(
 ): string[] {
   const { clusterId, members, takenAt, lacksRoot } = state;
   const versions = [...new Set(answering(state).map(({ version }) => version))];
-  const isSpeed = ({ rule }: Finding): boolean => speedRules.includes(rule);
+  const isSpeed = ({ rule }: ClusterFinding): boolean => speedRules.includes(rule);
   const seconds = Math.max(0, ...members.map(({ activity }) => activity.value?.seconds ?? 0));
   const when = from === undefined ? '' : `, as of ${takenAt}`;
   const slow = findings.filter(isSpeed);
-  const linesOf = (finding: Finding): string[] => findingLines(finding, members);
+  const linesOf = (finding: ClusterFinding): string[] => findingLines(finding, members);
   const healthy = passed.find(({ rule }) => rule === 'unhealthy-member');
   return [
     `Cluster ${clusterId} with ${amount(members.length, 'member')}, etcd ${listed(versions)}${when}`,

@@ -1,12 +1,12 @@
 import { readDisks } from '../../backup/disks/read-disks.ts';
-import { machineName, type Place } from '../../cluster/external/identify-members.ts';
+import { machineName, type MemberLocation } from '../../cluster/external/identify-members.ts';
 import { mayHaveBegunEmpty } from '../../diagnosis/data/began-empty.ts';
 import type { Disk } from '../../diagnosis/state/disk.ts';
 import { askStatus, isAnswer } from '../../etcd/locate-member.ts';
 import { quorum } from '../../facts/quorum.ts';
 
 /** The disks of a cluster that serves, and may have begun without its data. None for any other cluster. */
-export async function lookAtDisks(places: readonly Place[]): Promise<Disk[]> {
+export async function lookAtDisks(places: readonly MemberLocation[]): Promise<Disk[]> {
   if (!places.some(machineName)) return [];
   const answers = await Promise.all(places.map(({ target }) => askStatus(target)));
   const led = answers.filter(isAnswer).filter(({ status }) => status.leader !== undefined);

@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { fromHere } from '../../lib/from-here.ts';
 import { isToken, newToken } from '../../lib/page-token.ts';
-import { type Answer, pageAnswer, plainAnswer, servePages } from '../../lib/serve-pages.ts';
+import { type PageResponse, pageAnswer, plainAnswer, servePages } from '../../lib/serve-pages.ts';
 import { drillVersion } from '../../lib/version.ts';
 import { readRun } from '../../record/journal/read.ts';
 import { renderList } from '../../report/live/list-page.ts';
@@ -29,7 +29,7 @@ export async function serveReports(folder: string, port: number): Promise<Report
   return { ...server, url: `http://127.0.0.1:${server.port}/${token}/` };
 }
 
-async function respond(url: string, folder: string, token: string): Promise<Answer> {
+async function respond(url: string, folder: string, token: string): Promise<PageResponse> {
   // The token is part of the path, so the relative links of stored reports keep it.
   const [, given = '', ...parts] = new URL(url, 'http://localhost').pathname.split('/');
   if (parts.length === 0 || !isToken(given, token))

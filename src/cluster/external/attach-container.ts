@@ -9,7 +9,7 @@ import type { DiskTarget } from '../member-disk.ts';
 import type { Member } from '../member.ts';
 import { openMemberLog, outputOf } from '../member-log.ts';
 import { createMember } from '../started/create-member.ts';
-import type { Pod } from '../started/pod.ts';
+import type { Sandbox } from '../started/sandbox.ts';
 import type { Attachment, ContainerAttachment, MemberAttachment } from './attachment.ts';
 import { dataFolderOf } from '../../etcd/settings.ts';
 import { clientListenersOf } from './client-listeners.ts';
@@ -173,14 +173,14 @@ function podOf(
     disk,
     sidecar,
     ...rest
-  }: Pick<Pod, 'foreign' | 'tools' | 'rejoin'> & {
+  }: Pick<Sandbox, 'foreign' | 'tools' | 'rejoin'> & {
     /** Docker may choose another one at every start. */
     readonly address: () => string;
     readonly disk: DiskTarget | undefined;
     /** The current one. */
     readonly sidecar: () => JoinedSidecar;
   },
-): Pod {
+): Sandbox {
   return {
     ...rest,
     name,

@@ -10,7 +10,7 @@ import { quoted } from '../../lib/advice.ts';
 import { DrillError, explained } from '../../lib/errors.ts';
 import { readBytes, readText } from '../../lib/read-text.ts';
 import { describeIssue } from '../../lib/schema-issue.ts';
-import type { Place } from './identify-members.ts';
+import type { MemberLocation } from './identify-members.ts';
 import { targetsOfPods } from './pods/pod-target.ts';
 import { hostPattern, openHostShell } from './ssh.ts';
 import { locateContainer } from './target-now.ts';
@@ -76,7 +76,7 @@ export async function readClusterFile(
   path: string,
   env: NodeJS.ProcessEnv,
   given: Access = {},
-): Promise<Place[]> {
+): Promise<MemberLocation[]> {
   const { members, tls, user, kubernetes: namespace } = parseClusterFile(path);
   const needed = tls && withoutGiven(tls, given.tls);
   const access = (tls ?? given.tls) && {
@@ -90,20 +90,22 @@ export async function readClusterFile(
       ...(access && { tls: access }),
       ...(credentials && { credentials }),
     });
-  const places = members.map(async ({ endpoint, container, host: machine }): Promise<Place> => {
-    const where = { ...(container && { container }), ...(machine && { host: machine }) };
-    const { scheme, address } =
-      endpoint === undefined
-        ? await locateContainer(where.container ?? '')
-        : endpointOf(endpoint, access === undefined ? 'http' : 'https');
-    const target: EtcdTarget = {
-      member: address,
-      address,
-      ...(scheme === 'https' && { tls: access ?? {} }),
-      ...(credentials && { credentials }),
-    };
-    return { target, ...where, ...(endpoint === undefined && { isMoving: true }) };
-  });
+  const places = members.map(
+    async ({ endpoint, container, host: machine }): Promise<MemberLocation> => {
+      const where = { ...(container && { container }), ...(machine && { host: machine }) };
+      const { scheme, address } =
+        endpoint === undefined
+          ? await locateContainer(where.container ?? '')
+          : endpointOf(endpoint, access === undefined ? 'http' : 'https');
+      const target: EtcdTarget = {
+        member: address,
+        address,
+        ...(scheme === 'https' && { tls: access ?? {} }),
+        ...(credentials && { credentials }),
+      };
+      return { target, ...where, ...(endpoint === undefined && { isMoving: true }) };
+    },
+  );
   return Promise.all(places);
 }
 
@@ -124,7 +126,7 @@ export async function placesOfPods(
   namespace: NonNullable<ClusterFile['kubernetes']>,
   names: readonly string[],
   given: Access,
-): Promise<Place[]> {
+): Promise<MemberLocation[]> {
   const pods = names.map((each) => ({ ...namespace, name: each }));
   const targets = await targetsOfPods(pods, given);
   return targets.map((target, index) => ({ target, pod: pods[index] }));

@@ -4,7 +4,7 @@ import { type Engine, labels } from '../../docker/engine.ts';
 import type { EtcdTarget } from '../../etcd/client.ts';
 import type { Machine } from '../../diagnosis/machine.ts';
 import { dataFolderOf, type EtcdInvocation, logFolderOf } from '../../etcd/settings.ts';
-import type { Place } from './identify-members.ts';
+import type { MemberLocation } from './identify-members.ts';
 import { deletedFiles, whyEmptied } from './limits.ts';
 import { type Remarks, remarksOn, whyCannotStart } from './data-files.ts';
 import { whyElsewhere, whyMissing } from './missing-files.ts';
@@ -15,7 +15,7 @@ export async function findData(
   engine: Engine,
   info: Docker.ContainerInspectInfo,
   invocation: EtcdInvocation,
-  members: readonly Pick<Place, 'container'>[],
+  members: readonly Pick<MemberLocation, 'container'>[],
   target: EtcdTarget,
 ): Promise<Pick<Machine, 'lost' | 'hasNoVolume'> & Remarks> {
   const what = `inspect the volumes of ${info.Name.slice(1)}`;
@@ -103,7 +103,7 @@ async function anonymousVolumes(
 async function unheldVolumes(
   engine: Engine,
   { Mounts }: Docker.ContainerInspectInfo,
-  members: readonly Pick<Place, 'container'>[],
+  members: readonly Pick<MemberLocation, 'container'>[],
 ): Promise<string[]> {
   const isHolder = ({ Id, Names, Labels }: Docker.ContainerInfo): boolean =>
     !['guest', 'probe', 'repair'].includes(Labels[labels.kind] ?? '') &&

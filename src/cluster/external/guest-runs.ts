@@ -1,10 +1,13 @@
 import { docker, isGone } from '../../docker/docker-errors.ts';
 import { type Engine, labels } from '../../docker/engine.ts';
 import { inspectMember } from './find-containers.ts';
-import type { Place } from './identify-members.ts';
+import type { MemberLocation } from './identify-members.ts';
 
 /** Runs that have joined the containers of these members. The engine may run other clusters, too. */
-export async function guestRuns(engine: Engine, places: readonly Place[]): Promise<string[]> {
+export async function guestRuns(
+  engine: Engine,
+  places: readonly MemberLocation[],
+): Promise<string[]> {
   const members = await Promise.all(
     places.flatMap(({ container }) => container ?? []).map((name) => inspectMember(engine, name)),
   );

@@ -6,7 +6,7 @@ import { confined } from '../started/confined.ts';
 import { removeRun } from '../started/remove-run.ts';
 import { guestRuns } from './guest-runs.ts';
 import { endHostLease } from './host-lease.ts';
-import { machineName, type Place } from './identify-members.ts';
+import { machineName, type MemberLocation } from './identify-members.ts';
 import { borrowsNetwork, clearNetwork } from './kept-network.ts';
 import { healPod } from './pods/heal-pod.ts';
 import { sidecarImage } from './sidecar-engine.ts';
@@ -18,11 +18,11 @@ import { removeMarks, wasStoppedByDrill } from './stop-marks.ts';
  * resumes the members that drill stopped. Returns what it did, a line each. Throws only after it has tried every member.
  */
 export async function healAttached(
-  places: readonly Place[],
+  places: readonly MemberLocation[],
   engine: () => Promise<Engine>,
 ): Promise<string[]> {
-  const failed = new Set<Place>();
-  const noteFailure = (place: Place) => (error: unknown) => {
+  const failed = new Set<MemberLocation>();
+  const noteFailure = (place: MemberLocation) => (error: unknown) => {
     failed.add(place);
     return `${machineName(place)}: ${messageOf(error)}`;
   };
@@ -49,7 +49,7 @@ export async function healAttached(
 }
 
 async function healMember(
-  { host, container, pod, target }: Place,
+  { host, container, pod, target }: MemberLocation,
   engine: () => Promise<Engine>,
 ): Promise<string> {
   if (pod !== undefined) return healPod(pod);
@@ -79,7 +79,10 @@ async function resume(engine: Engine, name: string): Promise<string> {
 }
 
 /** Reverts what a killed sidecar left behind. Skips namespaces of the host, which may hold faults of other clusters. */
-async function clearLeftovers(engine: Engine, { host, container }: Place): Promise<undefined> {
+async function clearLeftovers(
+  engine: Engine,
+  { host, container }: MemberLocation,
+): Promise<undefined> {
   if (host !== undefined || container === undefined) return;
   const info = await engine.docker.getContainer(container).inspect();
   const { State, HostConfig } = info;

@@ -13,7 +13,7 @@ import { lockHolder } from './lock-cluster.ts';
 import type { PodName } from './pods/api.ts';
 
 /** Where a member may be: its client port and, if known, the container, host or pod that runs it. */
-export interface Place {
+export interface MemberLocation {
   readonly target: EtcdTarget;
   readonly container?: string | undefined;
   /** For `ssh`. */
@@ -24,11 +24,11 @@ export interface Place {
 }
 
 /** The name of what runs a member; undefined if only its client port is known. */
-export const machineName = ({ host, container, pod }: Place): string | undefined =>
+export const machineName = ({ host, container, pod }: MemberLocation): string | undefined =>
   host ?? container ?? pod?.name;
 
 /** A member of a cluster that drill did not start. */
-export interface IdentifiedMember extends Place, FoundMember {
+export interface IdentifiedMember extends MemberLocation, FoundMember {
   /** Everybody in its member list, also members that have never started. */
   readonly listed: readonly MemberInfo[];
 }
@@ -38,7 +38,9 @@ export interface IdentifiedMember extends Place, FoundMember {
  * clusters, or if a member of the cluster is missing. Members of which only the client port matters are found by their
  * own addresses, too.
  */
-export async function identifyMembers(places: readonly Place[]): Promise<IdentifiedMember[]> {
+export async function identifyMembers(
+  places: readonly MemberLocation[],
+): Promise<IdentifiedMember[]> {
   const cluster = await findMembers(places.map(({ target }) => target));
   const { members, listed } = cluster;
   // The cluster does not need its learners.
@@ -70,11 +72,13 @@ export async function identifyMembers(places: readonly Place[]): Promise<Identif
     .toSorted((a, b) => a.name.localeCompare(b.name));
 }
 
-const placeOf = (places: readonly Place[], { target }: FoundMember): Place | undefined =>
-  places.find((place) => place.target.address === target.address);
+const placeOf = (
+  places: readonly MemberLocation[],
+  { target }: FoundMember,
+): MemberLocation | undefined => places.find((place) => place.target.address === target.address);
 
 /** Throws unless each place is one member, and each voter has a place. */
-function requireOneEach(places: readonly Place[], cluster: FoundCluster): void {
+function requireOneEach(places: readonly MemberLocation[], cluster: FoundCluster): void {
   const { members, behind } = cluster;
   const byId = new Map<string, string>();
   for (const {

@@ -3,13 +3,13 @@ import { type RegisteredFault, faultsIn, registeredFaults } from '../leases/reve
 import { listUndos } from '../leases/undo-scripts.ts';
 import { guestRuns } from './guest-runs.ts';
 import { standbyUndo } from './host-lease.ts';
-import type { Place } from './identify-members.ts';
+import type { MemberLocation } from './identify-members.ts';
 import { faultsInPod } from './pods/heal-pod.ts';
 import { openHostShell } from './ssh.ts';
 
 /** The active faults on the members of a cluster that drill did not start, whichever run injected them. */
 export async function faultsOnAttached(
-  places: readonly Place[],
+  places: readonly MemberLocation[],
   engine: () => Promise<Engine>,
 ): Promise<RegisteredFault[]> {
   const hosts = [...new Set(places.flatMap(({ host }) => host ?? []))];

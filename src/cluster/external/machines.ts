@@ -13,7 +13,7 @@ import { editedIdentity, readHostEtcd } from './host-etcd.ts';
 import type { HostEtcd } from './host-process.ts';
 import { isK3s } from './host-service.ts';
 import { urlFlags } from '../../diagnosis/read-command-line.ts';
-import { machineName, type Place } from './identify-members.ts';
+import { machineName, type MemberLocation } from './identify-members.ts';
 import { machineOfPod } from './pods/pod-machine.ts';
 import { readEtcdPod } from './pods/read-pod.ts';
 import { readRancher } from './rancher.ts';
@@ -81,7 +81,7 @@ export interface OpenMachine extends Machine {
 
 /** Finds the machines of the members of a cluster file by their addresses. */
 export function machinesIn(
-  places: readonly Place[],
+  places: readonly MemberLocation[],
   onSettings?: (memberId: string, invocation: EtcdInvocation) => void,
 ): FindMachine {
   return async (address, info) => {
@@ -99,7 +99,7 @@ export function machinesIn(
 
 /** Undefined if only the endpoint of the member is known, or if its settings cannot be read. */
 export async function machineOf(
-  { host, container, pod, target }: Place,
+  { host, container, pod, target }: MemberLocation,
   info: MemberInfo,
 ): Promise<OpenMachine | undefined> {
   if (pod !== undefined) {
@@ -168,7 +168,7 @@ export function differencesFrom(
 async function onHost(
   host: string,
   info: MemberInfo,
-  target: Place['target'],
+  target: MemberLocation['target'],
 ): Promise<OpenMachine> {
   const session = await openHostShell(host);
   try {

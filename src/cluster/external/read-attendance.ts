@@ -6,13 +6,18 @@ import type { MemberInfo } from '../../etcd/admin-answers.ts';
 import { openClient } from '../../etcd/client.ts';
 import { EtcdError } from '../../etcd/error.ts';
 import { remedyFor, type Silence } from '../../etcd/explain-silence.ts';
-import { type Answer, answersWithinMs, askStatus, isAnswer } from '../../etcd/locate-member.ts';
+import {
+  type StatusAnswer,
+  answersWithinMs,
+  askStatus,
+  isAnswer,
+} from '../../etcd/locate-member.ts';
 import { quorum } from '../../facts/quorum.ts';
 import { DrillError, messageOf } from '../../lib/errors.ts';
 import { describeMember, NotInstalled } from './describe/describe-member.ts';
 import { runsAs } from './describe/description.ts';
 import { readEnd } from './describe/read-end.ts';
-import { machineName, type Place } from './identify-members.ts';
+import { machineName, type MemberLocation } from './identify-members.ts';
 import { requireForward } from './pods/require-forward.ts';
 import { openHostShell } from './ssh.ts';
 
@@ -25,12 +30,12 @@ export interface Attendance {
   readonly silent: readonly SilentMember[];
 }
 
-export interface Attendee extends Answer {
+export interface Attendee extends StatusAnswer {
   /** Empty if it does not tell, for example because logins need a leader. */
   readonly listed: readonly MemberInfo[];
 }
 
-export async function readAttendance(places: readonly Place[]): Promise<Attendance> {
+export async function readAttendance(places: readonly MemberLocation[]): Promise<Attendance> {
   if (!places.some(machineName)) return { answers: [], alone: [], silent: [] };
   const read = await Promise.all(
     places.map(async (place) => {
@@ -79,7 +84,7 @@ function hasQuorum({ answers, silent }: Attendance): boolean {
   return ended.length === 0 || voters.length - ended.length >= quorum(voters.length);
 }
 
-async function listedBy({ target }: Answer): Promise<MemberInfo[]> {
+async function listedBy({ target }: StatusAnswer): Promise<MemberInfo[]> {
   await using client = openClient(target);
   return await openAdmin(client)
     .memberList({ linearizable: false }, answersWithinMs)
@@ -103,7 +108,10 @@ function isAlone(
 /** What a member that waits for a quorum looks like. Other errors are about certificates or logins. */
 const noReply = /no (?:connection|answer) within|ECONN|ENOTFOUND|EAI_AGAIN/;
 
-async function readSilent(place: Place, silence: Silence): Promise<SilentMember | undefined> {
+async function readSilent(
+  place: MemberLocation,
+  silence: Silence,
+): Promise<SilentMember | undefined> {
   const { target } = place;
   const where = machineName(place);
   if (where === undefined) return undefined;
@@ -127,7 +135,7 @@ async function readSilent(place: Place, silence: Silence): Promise<SilentMember 
 /** A member that crashes at every start has a process for a moment each time. */
 const looks = 3;
 
-async function readMachine(place: Place): Promise<SilentMachine & { name: string }> {
+async function readMachine(place: MemberLocation): Promise<SilentMachine & { name: string }> {
   await using shell = place.host === undefined ? undefined : await openHostShell(place.host);
   for (let look = 1; ; look += 1) {
     const member = await describeMember(place, shell);

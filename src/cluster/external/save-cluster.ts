@@ -2,7 +2,7 @@ import { existsSync, realpathSync, statSync } from 'node:fs';
 import { dirname, relative, resolve } from 'node:path';
 import { stringify } from 'yaml';
 import { type ClusterFile, parseClusterFile } from './cluster-file.ts';
-import type { Place } from './identify-members.ts';
+import type { MemberLocation } from './identify-members.ts';
 import type { Namespace } from './pods/api.ts';
 import { endpointOf, endpointText } from '../../etcd/endpoint.ts';
 import { DrillError, explained } from '../../lib/errors.ts';
@@ -59,7 +59,7 @@ const namespaceOf = ({ context, namespace, secret, toolbox }: Namespace): Namesp
 });
 
 /** Whether the file has the endpoint, container or pod of a member. A host may run members of several clusters. */
-function namesOneOf(members: readonly Place[], path: string): boolean {
+function namesOneOf(members: readonly MemberLocation[], path: string): boolean {
   let saved: ClusterFile;
   try {
     saved = parseClusterFile(path);
@@ -68,7 +68,7 @@ function namesOneOf(members: readonly Place[], path: string): boolean {
     throw error;
   }
   const { context, namespace } = saved.kubernetes ?? {};
-  const isThere = ({ pod }: Place): boolean =>
+  const isThere = ({ pod }: MemberLocation): boolean =>
     pod?.context === context && pod?.namespace === namespace;
   return saved.members.some(({ endpoint = '', container, pod }) =>
     members.some(

@@ -1,11 +1,11 @@
 import { connectEngine } from '../../docker/connect-engine.ts';
 import type { EtcdTarget } from '../../etcd/client.ts';
 import { type EtcdContainer, inspectMember, reach } from './find-containers.ts';
-import type { Place } from './identify-members.ts';
+import type { MemberLocation } from './identify-members.ts';
 import { readInvocation } from './read-invocation.ts';
 
 /** Where a member is now. Docker may choose another address or port at every start of a container. */
-export async function targetNow({ target, container, host }: Place): Promise<EtcdTarget> {
+export async function targetNow({ target, container, host }: MemberLocation): Promise<EtcdTarget> {
   if (container === undefined || host !== undefined) return target;
   const { address } = await locateContainer(container);
   return { ...target, address, ...(target.member === target.address && { member: address }) };

@@ -17,7 +17,7 @@ import { diskOf } from './disks.ts';
 import { openFilesLimit } from './etcd-container.ts';
 import { type RunIdentity, nameOf } from './naming.ts';
 import { sameOptions, originalLabel, originalOptions } from './original-options.ts';
-import type { Pod } from './pod.ts';
+import type { Sandbox } from './sandbox.ts';
 import { accessFrom } from './security.ts';
 import { reachSidecar } from './sidecar.ts';
 
@@ -51,10 +51,10 @@ export async function attachMember(
 ): Promise<Member> {
   const { engine, undo, nowMs, write } = attachment;
   const access = accessFrom(await readAccess(engine, nameOf(attachment.identity, name)));
-  const pod = await beginDisposable(undo, `close the session with ${name}`, () =>
-    attachPod(name, sidecar, access.tls ? 'https' : 'http', attachment),
+  const sandbox = await beginDisposable(undo, `close the session with ${name}`, () =>
+    attachSandbox(name, sidecar, access.tls ? 'https' : 'http', attachment),
   );
-  const info = await docker(engine, `inspect ${pod.etcdName}`, () => etcd.inspect());
+  const info = await docker(engine, `inspect ${sandbox.etcdName}`, () => etcd.inspect());
   const image: EtcdImage = {
     reference: info.Config.Image,
     version: info.Config.Labels[labels.version] ?? '',
@@ -87,11 +87,11 @@ export async function attachMember(
     };
     const options = flags.length === 0 && openFiles === undefined ? usual : changed;
     return () =>
-      docker(engine, `create ${pod.etcdName}`, () => engine.docker.createContainer(options));
+      docker(engine, `create ${sandbox.etcdName}`, () => engine.docker.createContainer(options));
   };
   return beginDisposable(undo, `disconnect from ${name}`, () =>
     createMember(
-      pod,
+      sandbox,
       image,
       {
         engine,
@@ -116,12 +116,12 @@ function stateOf({ Paused, Running }: { Paused: boolean; Running: boolean }): Me
   return Running ? 'running' : 'exited';
 }
 
-async function attachPod(
+async function attachSandbox(
   name: string,
   container: Docker.Container,
   scheme: 'http' | 'https',
   { engine, identity, helper, tools, log }: MemberAttachment,
-): Promise<Pod> {
+): Promise<Sandbox> {
   const inspected = docker(engine, `inspect the sidecar of ${name}`, () => container.inspect());
   const [sidecar, { Config }, { Volumes }] = await Promise.all([
     reachSidecar(engine, identity, name, container, log),

@@ -11,7 +11,7 @@ import { openMemberLog } from '../member-log.ts';
 import type { Joining, Member } from '../member.ts';
 import { type MemberContext, createMember } from './create-member.ts';
 import { putAccess } from './access-files.ts';
-import { type Pod, createPod } from './pod.ts';
+import { type Sandbox, createSandbox } from './sandbox.ts';
 import type { Security } from './security.ts';
 import { flagName, refuseOwnedFlags } from '../spec.ts';
 
@@ -26,11 +26,11 @@ const changeable = [
 ];
 
 /** Creates everything of a member except etcd. */
-export async function buildPod(
+export async function buildSandbox(
   start: ClusterStart,
   { helper, tools }: RunResources,
   name: string,
-): Promise<Pod> {
+): Promise<Sandbox> {
   const { engine, identity, toolbox, undo, log, signal } = start;
   const context = {
     engine,
@@ -43,25 +43,25 @@ export async function buildPod(
     onLost: warnLost(start),
   };
   return beginDisposable(undo, `close the session with ${name}`, () =>
-    createPod(name, start.spec, context),
+    createSandbox(name, start.spec, context),
   );
 }
 
-/** Creates the member of a pod, without starting etcd. */
+/** Creates the member of a sandbox, without starting etcd. */
 export async function buildMember(
   start: ClusterStart,
   security: Security,
-  pod: Pod,
+  sandbox: Sandbox,
   image: EtcdImage,
   joins: Joining,
 ): Promise<Member> {
   const { engine, identity, spec, undo, nowMs, write, signal } = start;
-  const { name, address, volumes } = pod;
+  const { name, address, volumes } = sandbox;
   const log = await beginDisposable(undo, `close the log of ${name}`, () =>
     openMemberLog(name, start.logFolder, nowMs, write),
   );
 
-  const hosts = [name, address, pod.clientAddress.replace(/:\d+$/, '')];
+  const hosts = [name, address, sandbox.clientAddress.replace(/:\d+$/, '')];
   const newAccess = () => security.filesFor(name, hosts);
   let place = { name, address, token: identity.run, ...joins };
   const plan: MemberContext['plan'] = async (chosen, change = {}) => {
@@ -94,7 +94,7 @@ export async function buildMember(
     };
   };
   const member = await beginDisposable(undo, `disconnect from ${name}`, () =>
-    createMember(pod, image, { engine, nowMs, write, log, plan, security, newAccess }),
+    createMember(sandbox, image, { engine, nowMs, write, log, plan, security, newAccess }),
   );
   const files = await newAccess();
   await docker(engine, `write the certificates of ${name}`, () =>

@@ -17,7 +17,7 @@ import type { Member, MemberChange, MemberState } from '../member.ts';
 import { accessFolder } from '../tls-flags.ts';
 import { type AccessFiles, putAccess, serialOf } from './access-files.ts';
 import { withMemberFiles } from './member-files.ts';
-import type { Pod } from './pod.ts';
+import type { Sandbox } from './sandbox.ts';
 import type { Security } from './security.ts';
 import { replaceContainer } from './replace-container.ts';
 import { runTool } from './run-tool.ts';
@@ -56,15 +56,15 @@ export interface ExistingEtcd {
   readonly state: MemberState;
 }
 
-/** Creates the member of a pod, with a new etcd container unless `existing` is given. */
+/** Creates the member of a sandbox, with a new etcd container unless `existing` is given. */
 export async function createMember(
-  pod: Pod,
+  sandbox: Sandbox,
   image: EtcdImage,
   context: MemberContext,
   existing?: ExistingEtcd,
 ): Promise<Member> {
   const { engine, nowMs, write, log, security } = context;
-  const endpoint = { member: pod.name, address: pod.clientAddress };
+  const endpoint = { member: sandbox.name, address: sandbox.clientAddress };
   const client = openClient({ ...endpoint, ...security.root });
   let container = existing?.container ?? (await (await context.plan(image))());
   let current = image;
@@ -79,22 +79,23 @@ export async function createMember(
   ): void => {
     if (state === 'removed') return; // a start may have been under way
     state = next;
-    write({ type: 'member.state', t: nowMs(), member: pod.name, state: next, ...more });
+    write({ type: 'member.state', t: nowMs(), member: sandbox.name, state: next, ...more });
   };
   /** Records when etcd exits by itself; `kill` and `stop` record their own state first. */
   const watchExit = async (watched: Docker.Container, ended = exitOf(watched)): Promise<void> => {
     const exit = await ended;
     // Others may restart an external member that is paused. `restart` kills one of drill's own.
-    const wasUp = state === 'running' || (state === 'paused' && pod.rejoin !== undefined);
+    const wasUp = state === 'running' || (state === 'paused' && sandbox.rejoin !== undefined);
     const byItself = watched === container && wasUp && !released;
     if (exit && byItself) exitRecorded = recordExit(exit.StatusCode, nowMs());
   };
   /** Uses the time of the exit, although the log arrives later. */
   const recordExit = async (code: number, endedMs: number): Promise<void> => {
-    const isStarved = pod.rejoin && code === 137 && (await ranOutOfMemory(engine, container.id));
+    const isStarved =
+      sandbox.rejoin && code === 137 && (await ranOutOfMemory(engine, container.id));
     const said = isStarved ? outOfMemory : await log.lastWords();
     become('exited', { detail: `exit code ${code}: ${said ?? 'no log'}`, t: endedMs });
-    if (pod.rejoin) void awaitReturn(pod.rejoin, endedMs).catch(() => undefined); // the run has ended
+    if (sandbox.rejoin) void awaitReturn(sandbox.rejoin, endedMs).catch(() => undefined); // the run has ended
   };
   const isUp = async (): Promise<boolean> =>
     (await act('inspect', () => container.inspect())).State.Running;
@@ -120,11 +121,13 @@ export async function createMember(
     }
   };
   const act = <T>(verb: string, call: () => Promise<T>): Promise<T> =>
-    docker(engine, `${verb} ${pod.name}`, call);
+    docker(engine, `${verb} ${sandbox.name}`, call);
 
   const refuseIfRemoved = (): void => {
     if (state === 'removed')
-      throw new DrillError(`${pod.name} cannot start, because it was removed. Add a new member.`);
+      throw new DrillError(
+        `${sandbox.name} cannot start, because it was removed. Add a new member.`,
+      );
   };
   const start = async (): Promise<void> => {
     await exitRecorded;
@@ -142,7 +145,7 @@ export async function createMember(
     });
     // etcd may crash before the sidecar has joined, and a restart policy would hide that.
     const ended = exitOf(container);
-    await pod.rejoin?.().catch(async (error: unknown) => {
+    await sandbox.rejoin?.().catch(async (error: unknown) => {
       if (!(await Promise.race([ended, pause(exitNoticedMs)]))) throw error;
     });
     become('running');
@@ -152,7 +155,7 @@ export async function createMember(
     await context.starts?.answered();
   };
   const recordEnd = (): void =>
-    write({ type: 'observation', t: nowMs(), name: 'ended', member: pod.name, data: {} });
+    write({ type: 'observation', t: nowMs(), name: 'ended', member: sandbox.name, data: {} });
   const stop = async (): Promise<void> => {
     await exitRecorded;
     if (state === 'removed') return;
@@ -174,37 +177,37 @@ export async function createMember(
     await client[Symbol.asyncDispose]();
   };
 
-  const hasFaults = async (): Promise<boolean> => (await pod.session.must(listUndos)) !== '';
+  const hasFaults = async (): Promise<boolean> => (await sandbox.session.must(listUndos)) !== '';
   /** Waits for faults that began before, such as a partition: they are reverted there. */
   const removeSidecar = async (): Promise<void> => {
     while (await hasFaults()) await pause(lookEveryMs);
-    await pod[Symbol.asyncDispose]();
-    await act('remove the sidecar of', () => pod.sidecar.remove({ force: true }));
+    await sandbox[Symbol.asyncDispose]();
+    await act('remove the sidecar of', () => sandbox.sidecar.remove({ force: true }));
     await log[Symbol.asyncDispose]();
   };
 
   const member: Member = {
-    name: pod.name,
+    name: sandbox.name,
     ...(existing === undefined && { isRemovable: true }),
     get address() {
-      return pod.address;
+      return sandbox.address;
     },
     get container() {
-      return pod.sidecarName;
+      return sandbox.sidecarName;
     },
     get session() {
-      return pod.session;
+      return sandbox.session;
     },
-    ...(pod.rejoin && { isUp }),
-    ...(pod.disk === undefined ? {} : { disk: pod.disk }),
-    ...(pod.walDisk === undefined ? {} : { walDisk: pod.walDisk }),
-    ...(pod.zone === undefined ? {} : { zone: pod.zone }),
-    etcdContainer: pod.etcdName,
-    tools: pod.tools,
-    clientAddress: pod.clientAddress,
-    ...pod.foreign,
+    ...(sandbox.rejoin && { isUp }),
+    ...(sandbox.disk === undefined ? {} : { disk: sandbox.disk }),
+    ...(sandbox.walDisk === undefined ? {} : { walDisk: sandbox.walDisk }),
+    ...(sandbox.zone === undefined ? {} : { zone: sandbox.zone }),
+    etcdContainer: sandbox.etcdName,
+    tools: sandbox.tools,
+    clientAddress: sandbox.clientAddress,
+    ...sandbox.foreign,
     hasTls: client.target.tls !== undefined,
-    peerUrl: pod.peerUrl,
+    peerUrl: sandbox.peerUrl,
     client,
     application: { ...endpoint, ...security.application },
     admin: openAdmin(client),
@@ -218,7 +221,7 @@ export async function createMember(
       const { Id, State } = await act('inspect', () => container.inspect());
       if (State.Pid > 0) return { hostPid: State.Pid, containerId: Id };
       throw new DrillError(
-        `${pod.name} has no etcd process: its container is ${State.Status}. Start the member first.`,
+        `${sandbox.name} has no etcd process: its container is ${State.Status}. Start the member first.`,
       );
     },
     health: () => readHealth(client),
@@ -249,20 +252,20 @@ export async function createMember(
     async ending() {
       const { State } = await act('inspect', () => container.inspect());
       if (!State.Running) return { exitCode: State.ExitCode, outOfMemory: State.OOMKilled };
-      throw new DrillError(`${pod.name} has not exited: its container is ${State.Status}.`);
+      throw new DrillError(`${sandbox.name} has not exited: its container is ${State.Status}.`);
     },
     addAccess,
     async renewCertificates() {
       const files = await context.newAccess();
       // First beside the old ones: etcd may read them at any moment.
       await addAccess(renewed, files);
-      await withMemberFiles(engine, pod, (shell) =>
+      await withMemberFiles(engine, sandbox, (shell) =>
         shell.must(`mv -f ${accessFolder}/${renewed}/* ${accessFolder}/`),
       );
       return serialOf(files);
     },
-    files: (use) => withMemberFiles(engine, pod, use),
-    tool: (run) => runTool(engine, pod, current, run),
+    files: (use) => withMemberFiles(engine, sandbox, use),
+    tool: (run) => runTool(engine, sandbox, current, run),
     async restart({ image: next = current, ...change } = {}) {
       refuseIfRemoved();
       const create = await context.plan(next, change);
@@ -271,7 +274,7 @@ export async function createMember(
       container = await replaceContainer(engine, container, create);
       const data = { from: current.version, to: next.version };
       if (data.from !== data.to)
-        write({ type: 'observation', t: nowMs(), name: 'version', member: pod.name, data });
+        write({ type: 'observation', t: nowMs(), name: 'version', member: sandbox.name, data });
       current = next;
       await start();
     },

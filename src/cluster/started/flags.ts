@@ -3,7 +3,7 @@ import type { Joining } from '../member.ts';
 import { type ClusterSpec, fieldFlags, flagName } from '../spec.ts';
 import { tlsFlags } from '../tls-flags.ts';
 
-/** The flags of a member that follow from its pod, not from the spec. */
+/** The flags of a member that follow from its sandbox, not from the spec. */
 export interface MemberPlace extends Joining {
   readonly name: string;
   readonly address: string;

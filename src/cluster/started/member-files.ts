@@ -2,7 +2,7 @@ import { docker, isGone } from '../../docker/docker-errors.ts';
 import { type Engine, labels } from '../../docker/engine.ts';
 import { type Session, openSession } from '../session.ts';
 import { confined } from './confined.ts';
-import type { Pod } from './pod.ts';
+import type { Sandbox } from './sandbox.ts';
 
 /**
  * Opens a shell with a member's files while `use` runs, whether etcd runs or not. They are at the same paths as in
@@ -11,7 +11,7 @@ import type { Pod } from './pod.ts';
  */
 export async function withMemberFiles<T>(
   engine: Engine,
-  { sidecar, etcdName }: Pick<Pod, 'sidecar' | 'etcdName'>,
+  { sidecar, etcdName }: Pick<Sandbox, 'sidecar' | 'etcdName'>,
   use: (files: Session) => Promise<T>,
 ): Promise<T> {
   const name = `${etcdName}-files`;

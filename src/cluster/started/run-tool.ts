@@ -7,7 +7,7 @@ import { type Engine, type EtcdImage, labels } from '../../docker/engine.ts';
 import { type OneShotEnd, runOnce } from '../../docker/run-once.ts';
 import { DrillError, messageOf } from '../../lib/errors.ts';
 import type { ToolRun } from '../member.ts';
-import type { Pod } from './pod.ts';
+import type { Sandbox } from './sandbox.ts';
 
 /**
  * Runs a program of an etcd image with access to a member's files, whether etcd runs or not, in a separate container
@@ -15,7 +15,7 @@ import type { Pod } from './pod.ts';
  */
 export async function runTool(
   engine: Engine,
-  { sidecar, etcdName }: Pick<Pod, 'sidecar' | 'etcdName'>,
+  { sidecar, etcdName }: Pick<Sandbox, 'sidecar' | 'etcdName'>,
   image: EtcdImage,
   { command, environment, file, deadlineMs }: ToolRun,
 ): Promise<OneShotEnd> {

@@ -5,7 +5,7 @@ import { beginDisposable } from '../../lib/begin.ts';
 import type { Phase } from '../../lib/phase.ts';
 import { allSettled } from '../../lib/all-settled.ts';
 import { enableAuth } from '../../etcd/enable-auth.ts';
-import { buildMember, buildPod, namedPeer } from './build-member.ts';
+import { buildMember, buildSandbox, namedPeer } from './build-member.ts';
 import { type Security, createSecurity } from './security.ts';
 import { type Cluster, clusterOf } from '../cluster.ts';
 import type { ClusterStart } from './cluster-start.ts';
@@ -51,11 +51,14 @@ export async function prepareCluster(start: ClusterStart): Promise<PreparedClust
     createSecurity(start.spec, start.credentials),
   ]);
   const names = Array.from({ length: start.spec.members }, (_, index) => `m${index + 1}`);
-  const pods = await allSettled(names.map((name) => buildPod(start, resources, name)));
-  const initialCluster = pods.map(namedPeer);
+  const sandboxes = await allSettled(names.map((name) => buildSandbox(start, resources, name)));
+  const initialCluster = sandboxes.map(namedPeer);
   const members = await allSettled(
-    pods.map((pod, index) =>
-      buildMember(start, security, pod, imageOf(start, index), { initialCluster, state: 'new' }),
+    sandboxes.map((sandbox, index) =>
+      buildMember(start, security, sandbox, imageOf(start, index), {
+        initialCluster,
+        state: 'new',
+      }),
     ),
   );
   const make = memberFactory(start, resources, security);
@@ -151,9 +154,9 @@ function memberFactory(
 ): MembershipParts['make'] {
   let count = start.spec.members;
   return async (image = imageOf(start, count), others) => {
-    const pod = await buildPod(start, resources, `m${++count}`);
-    const initialCluster = [...others, namedPeer(pod)];
-    return buildMember(start, security, pod, image, { initialCluster, state: 'existing' });
+    const sandbox = await buildSandbox(start, resources, `m${++count}`);
+    const initialCluster = [...others, namedPeer(sandbox)];
+    return buildMember(start, security, sandbox, image, { initialCluster, state: 'existing' });
   };
 }
 

@@ -1,5 +1,5 @@
 import minorOf from 'semver/functions/minor.js';
-import { diagnose, type Finding, type RuleName } from '../diagnose.ts';
+import { diagnose, type ClusterFinding, type RuleName } from '../diagnose.ts';
 import { remedyText } from '../rule.ts';
 import type { ClusterState } from '../state.ts';
 import { provisionalVersion } from '../../etcd/releases/releases.ts';
@@ -80,13 +80,13 @@ export function preflight(state: TriedState, to: string): Refusal[] {
 }
 
 /** Risks that do not block the change, but matter when members restart. */
-export const preflightWarnings = (state: ClusterState, to: string): Finding[] =>
+export const preflightWarnings = (state: ClusterState, to: string): ClusterFinding[] =>
   diagnose(state, ['certificates', 'peer-address']).findings.filter(
     (finding) => !blocks(finding, state, to),
   );
 
 function blocks(
-  { rule, severity, member, code }: Finding,
+  { rule, severity, member, code }: ClusterFinding,
   { clusterVersion, members }: ClusterState,
   to: string,
 ): boolean {

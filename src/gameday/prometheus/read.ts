@@ -1,4 +1,4 @@
-import { type Answer, query, queryRange } from '../../alerts/prometheus.ts';
+import { type QueryResult, query, queryRange } from '../../alerts/prometheus.ts';
 import { messageOf } from '../../lib/errors.ts';
 import { satisfies } from '../comparison.ts';
 import type { PrometheusCondition } from '../plan.ts';
@@ -37,7 +37,7 @@ async function readPresent(condition: PrometheusCondition): Promise<Reading> {
 }
 
 /** Every value must satisfy `is`; `NaN`, as after a division by zero, is none. Exported for its test. */
-export function judgeQuery({ values, warnings }: Answer, is: string): Reading {
+export function judgeQuery({ values, warnings }: QueryResult, is: string): Reading {
   const wrong = values.find((value) => breaks(value, is));
   if (wrong !== undefined) return { state: 'broken', value: `${wrong}` };
   if (values.length === 0) return noData('the query returns nothing');
@@ -48,7 +48,7 @@ export function judgeQuery({ values, warnings }: Answer, is: string): Reading {
 
 const firing: Reading = { state: 'broken', value: 'firing' };
 
-function judgeAlerts({ values, warnings }: Answer): Reading {
+function judgeAlerts({ values, warnings }: QueryResult): Reading {
   if (values.length > 0) return firing;
   return incomplete(warnings) ?? { state: 'holds', value: 'silent' };
 }

@@ -4,7 +4,7 @@ import {
 } from '../../cluster/external/control/why-not-return.ts';
 import { describeMember } from '../../cluster/external/describe/describe-member.ts';
 import type { Container, MemberDescription } from '../../cluster/external/describe/description.ts';
-import type { Place } from '../../cluster/external/identify-members.ts';
+import type { MemberLocation } from '../../cluster/external/identify-members.ts';
 import { sidecarImage } from '../../cluster/external/sidecar-engine.ts';
 import { openHostShell } from '../../cluster/external/ssh.ts';
 import { connectEngine } from '../../docker/connect-engine.ts';
@@ -27,7 +27,7 @@ export interface Opening {
 
 /** Finds out how the member at a place of a cluster file runs. Changes nothing. */
 export async function openHost(
-  place: Place,
+  place: MemberLocation,
   { opened, announce, isOperatorPaused }: Opening,
 ): Promise<Host> {
   if (place.host === undefined) {

@@ -1,13 +1,13 @@
 import { describeMember } from '../../cluster/external/describe/describe-member.ts';
-import { machineName, type Place } from '../../cluster/external/identify-members.ts';
+import { machineName, type MemberLocation } from '../../cluster/external/identify-members.ts';
 import { DrillError } from '../../lib/errors.ts';
 
 /** The place in a cluster file whose member, host or container has this name. A member that is down does not tell its name. */
 export async function findPlace(
   name: string,
-  places: readonly Place[],
+  places: readonly MemberLocation[],
   clusterFile: string,
-): Promise<Place> {
+): Promise<MemberLocation> {
   const read = await Promise.all(places.map(readName));
   const named = read.filter((each) => each.name === name);
   const fits =
@@ -28,7 +28,9 @@ export async function findPlace(
   );
 }
 
-async function readName(place: Place): Promise<{ place: Place; name?: string; why?: string }> {
+async function readName(
+  place: MemberLocation,
+): Promise<{ place: MemberLocation; name?: string; why?: string }> {
   try {
     return { place, name: (await describeMember(place)).name };
   } catch (error) {

@@ -1,5 +1,5 @@
 import { readDisks } from '../../backup/disks/read-disks.ts';
-import type { Place } from '../../cluster/external/identify-members.ts';
+import type { MemberLocation } from '../../cluster/external/identify-members.ts';
 import { mayHaveBegunEmpty } from '../../diagnosis/data/began-empty.ts';
 import { withNewestData } from '../../diagnosis/data/newest.ts';
 import { diagnose } from '../../diagnosis/diagnose.ts';
@@ -16,9 +16,9 @@ import type { Standing } from './read-standing.ts';
 
 export interface Question {
   readonly name: string;
-  readonly place: Place;
+  readonly place: MemberLocation;
   /** The other members of the cluster file. */
-  readonly others: readonly Place[];
+  readonly others: readonly MemberLocation[];
   readonly standing: Standing;
   readonly clusterFile: string;
   /** Reads the whole cluster as `diagnose` does. */

@@ -1,6 +1,6 @@
 import { portsOf } from '../../cluster/external/describe/describe-member.ts';
 import { inspectMember } from '../../cluster/external/find-containers.ts';
-import type { Place } from '../../cluster/external/identify-members.ts';
+import type { MemberLocation } from '../../cluster/external/identify-members.ts';
 import { targetNow } from '../../cluster/external/target-now.ts';
 import { connectEngine } from '../../docker/connect-engine.ts';
 import { quoted } from '../../lib/advice.ts';
@@ -31,7 +31,7 @@ import type { Joiner } from './joiner.ts';
 import type { Standing } from './read-standing.ts';
 
 export interface Replacement {
-  readonly place: Place;
+  readonly place: MemberLocation;
   readonly host: Host;
   readonly standing: Standing;
   readonly lock: RepairLock;
@@ -169,13 +169,13 @@ const startsWithinMs = 300_000;
 async function joinerOf(host: Host, settings: JoinSettings): Promise<Joiner> {
   const { runner } = host.member;
   if (runner.kind === 'unit') return unitJoiner(host, runner, settings);
-  if (runner.kind === 'pod') return podJoiner(host, runner, settings);
+  if (runner.kind === 'static-pod') return podJoiner(host, runner, settings);
   if (runner.kind === 'stateful-pod') return ephemeralJoiner(runner, settings);
   const engine = await connectEngine({ env: process.env });
   return containerJoiner(host, await inspectMember(engine, runner.container), settings);
 }
 
-function whereaboutsOf(place: Place, { member }: Host): Whereabouts {
+function whereaboutsOf(place: MemberLocation, { member }: Host): Whereabouts {
   const { target, container = '', isMoving } = place;
   const format = '{{range .NetworkSettings.Networks}}{{println .IPAddress}}{{end}}';
   const address = `$(docker inspect --format '${format}' ${quoted(container)} | head -n 1):${portsOf(member.invocation)[0]}`;

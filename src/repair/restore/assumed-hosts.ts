@@ -32,7 +32,7 @@ export function assumedSite({ name, peerUrls, host }: Server, { unit, dataFolder
     isRunning: false,
     runner:
       unit === undefined
-        ? { kind: 'pod', host, manifest: `${manifests}/etcd.yaml`, text: '', image: '' }
+        ? { kind: 'static-pod', host, manifest: `${manifests}/etcd.yaml`, text: '', image: '' }
         : { kind: 'unit', host, unit, workingFolder: '/' },
   };
   const shell = sshShell(host);

@@ -1,5 +1,5 @@
 import { restoredIds } from '../../backup/restore/running-members.ts';
-import type { Answer } from '../../etcd/locate-member.ts';
+import type { StatusAnswer } from '../../etcd/locate-member.ts';
 import { DrillError, exitCode } from '../../lib/errors.ts';
 import { nameList } from '../../lib/listed.ts';
 import { releasing, underLock } from '../lock.ts';
@@ -68,7 +68,7 @@ function requireOpen(site: Site, plan: Plan): string[] {
 }
 
 /** The revision was chosen with the plan, and the old cluster has gone on writing since. */
-function refuseOvertaken({ plan }: Restore, answers: readonly Answer[]): void {
+function refuseOvertaken({ plan }: Restore, answers: readonly StatusAnswer[]): void {
   const reached = Math.max(0, ...answers.map(({ status }) => status.revision));
   if (plan.bump > 0 && reached >= plan.revision)
     throw new CannotGoOn(

@@ -6,7 +6,7 @@ import { withNewestData } from '../../diagnosis/data/newest.ts';
 import { awaitServing } from '../../etcd/await-serving.ts';
 import { type EtcdTarget, openClient } from '../../etcd/client.ts';
 import { EtcdError } from '../../etcd/error.ts';
-import { type Answer, askStatus, isAnswer } from '../../etcd/locate-member.ts';
+import { type StatusAnswer, askStatus, isAnswer } from '../../etcd/locate-member.ts';
 import { advice, quoted } from '../../lib/advice.ts';
 import { allSettled } from '../../lib/all-settled.ts';
 import { DrillError, exitCode, messageOf } from '../../lib/errors.ts';
@@ -84,7 +84,7 @@ export function lockHosts(
 export function saveStep(
   sites: readonly Site[],
   { file, program, saveTo }: Access,
-  guard?: (answers: readonly Answer[]) => void,
+  guard?: (answers: readonly StatusAnswer[]) => void,
 ): Step {
   const backUp = `${program} backup --on ${quoted(file ?? '')} --to ${quoted(saveTo)}`;
   const perform = async (signal: AbortSignal) => {
@@ -116,7 +116,11 @@ export function saveStep(
   };
 }
 
-async function save(answers: readonly Answer[], to: string, signal: AbortSignal): Promise<string> {
+async function save(
+  answers: readonly StatusAnswer[],
+  to: string,
+  signal: AbortSignal,
+): Promise<string> {
   await using opened = new AsyncDisposableStack();
   const newest = withNewestData(answers);
   const clients = newest.map(({ target }) => opened.use(openClient(target)));
@@ -193,7 +197,7 @@ export async function awaitMembers(
   sites: readonly Site[],
   { file = '' }: Access,
   wait: { readonly withinMs: number; readonly signal: AbortSignal },
-): Promise<Answer[]> {
+): Promise<StatusAnswer[]> {
   const waits = sites.map((site) => awaitServing(site.name, () => targetOf(site), wait));
   const answers = await allSettled(waits).catch((error: unknown) => {
     if (!isTimeout(error)) throw error;

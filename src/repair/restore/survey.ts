@@ -1,5 +1,5 @@
 import { runsAs } from '../../cluster/external/describe/description.ts';
-import { machineName, type Place } from '../../cluster/external/identify-members.ts';
+import { machineName, type MemberLocation } from '../../cluster/external/identify-members.ts';
 import { PodAway } from '../../cluster/external/pods/read-pod.ts';
 import { Unreachable } from '../../cluster/external/ssh.ts';
 import type { MemberInfo, MemberStatus } from '../../etcd/admin-answers.ts';
@@ -21,7 +21,7 @@ export interface Site extends HostState {
   readonly name: string;
   readonly host: Host;
   /** Absent if drill cannot be a client of the member. */
-  readonly place?: Place;
+  readonly place?: MemberLocation;
   /** If it answers. */
   readonly status?: MemberStatus | undefined;
 }
@@ -39,7 +39,10 @@ export interface Survey {
 }
 
 /** Looks at every member of a cluster file. Changes nothing. */
-export async function surveyCluster(places: readonly Place[], opening: Opening): Promise<Survey> {
+export async function surveyCluster(
+  places: readonly MemberLocation[],
+  opening: Opening,
+): Promise<Survey> {
   const found = await allSettled(places.map((place) => visit(place, opening)));
   const sites = found.filter((each) => 'name' in each);
   const twice = sites.find((site) =>
@@ -61,7 +64,7 @@ export async function surveyCluster(places: readonly Place[], opening: Opening):
 }
 
 async function visit(
-  place: Place,
+  place: MemberLocation,
   opening: Opening,
 ): Promise<Site | Survey['unreachable'][number]> {
   const asking = askStatus(place.target).then((asked) =>

@@ -4,7 +4,7 @@ import type { z } from 'zod';
 import { DrillError, exitCode, explained } from '../../lib/errors.ts';
 import { parseJson } from '../../lib/parse-json.ts';
 import { matrixJson } from './matrix-json.ts';
-import { type Finding, type MergeInputs, withPaths } from './merge-inputs.ts';
+import { type MatrixFinding, type MergeInputs, withPaths } from './merge-inputs.ts';
 import { filesIn, ofRun } from './results.ts';
 
 type Saved = z.infer<typeof matrixJson>;
@@ -60,11 +60,11 @@ export const isIn = (folder: string, path: string): boolean =>
   join(resolve(path), sep).startsWith(join(folder, sep));
 
 /** Of a result without `inputs`: one of `drill run`, `drill compare` or an older drill. */
-function findingsOf(saved: Saved, path: string): Finding[] {
+function findingsOf(saved: Saved, path: string): MatrixFinding[] {
   const { cells, headline, gaps } = saved;
   const missing = cells
     .filter(({ status }) => status === 'missing')
-    .map(({ id, runs }): Finding => ({
+    .map(({ id, runs }): MatrixFinding => ({
       kind: 'cell',
       id,
       progress: runs.length,
@@ -74,7 +74,7 @@ function findingsOf(saved: Saved, path: string): Finding[] {
   const problems = regressionsOf(saved);
   if (problems === undefined) return missing;
   const runs = cells.flatMap((cell) => cell.runs);
-  const comparison: Finding = {
+  const comparison: MatrixFinding = {
     kind: 'comparison',
     // A resumed comparison keeps its first run.
     id: runs.toSorted((a, b) => a.startedAt.localeCompare(b.startedAt))[0]?.run ?? path,

@@ -8,7 +8,7 @@ import { failedAsExpected, type Look, outcomeLook } from '../looks.ts';
 import { type AcceptedBug, explain, judgeAccepted, unusedBugs } from './accepted.ts';
 import { comparisonHeadline, leftOut, openFigures, regressionsIn } from './comparison-text.ts';
 import type { Comparison } from './comparison.ts';
-import type { Finding } from './merge-inputs.ts';
+import type { MatrixFinding } from './merge-inputs.ts';
 import type { RecordedFigures } from './releases.ts';
 import { inconclusiveIn, isControl, repeats, type RunResult } from './results.ts';
 import { findingOf, statusOf } from './run-status.ts';
@@ -66,7 +66,7 @@ interface Merged {
   /** What got worse in comparisons that these runs belong to. */
   readonly regressions?: readonly string[];
   /** The game days that these runs belong to. One may have no runs. */
-  readonly days?: readonly Finding[];
+  readonly days?: readonly MatrixFinding[];
   /** Whether the command itself was interrupted. */
   readonly isInterrupted?: boolean;
   /** What could not be judged, beside the cells. */

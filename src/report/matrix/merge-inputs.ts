@@ -11,7 +11,7 @@ const finding = z.object({
   isStopped: z.boolean().optional().describe('A game day was stopped before anything failed'),
 });
 /** What a result says beside its runs. */
-export type Finding = z.infer<typeof finding>;
+export type MatrixFinding = z.infer<typeof finding>;
 
 const namedRun = z.object({
   run: z.string(),

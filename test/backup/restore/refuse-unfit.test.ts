@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { readMembers } from '../../../src/backup/restore/planned-member.ts';
-import type { Answer } from '../../../src/backup/restore/running-members.ts';
+import type { AddressState } from '../../../src/backup/restore/running-members.ts';
 import {
   refuseLeftOut,
   refuseMixedUp,
@@ -50,7 +50,7 @@ test('a member that was added, but never started, may be left out', () => {
 });
 
 test('rejects a second cluster beside one that has lost a member, and says how to replace it', () => {
-  const probed = (host: string, answer: Answer) => {
+  const probed = (host: string, answer: AddressState) => {
     const url = `http://${host}.example:2380`;
     return { text: url, url, host, port: 2380, answer, isUnrelated: true };
   };

@@ -4,7 +4,7 @@ import { openSnapshot } from '../../../src/backup/snapshot/open-snapshot.ts';
 import { takeFromAny } from '../../../src/backup/take/take-from-any.ts';
 import { flipBit } from '../../../src/faults/disk/bit-flip.ts';
 import { drill } from '../../fixtures/drill.ts';
-import { startPods } from '../../fixtures/docker/pods.ts';
+import { startMembers } from '../../fixtures/docker/members.ts';
 import { temporaryFolder } from '../../fixtures/snapshots.ts';
 import { until } from '../../fixtures/until.ts';
 
@@ -13,8 +13,8 @@ const value = 'drill-corruption: what was written here must be read here';
 test('saves only rejected snapshots while the cluster has a CORRUPT alarm', async () => {
   using folder = temporaryFolder();
   const portableFlags = ['--corrupt-check-time=1s'];
-  await using pods = await startPods({ portableFlags }, { name: 'corrupt' });
-  const { cluster } = pods;
+  await using started = await startMembers({ portableFlags }, { name: 'corrupt' });
+  const { cluster } = started;
   const leader = await cluster.leader();
   const [follower = leader] = cluster.except(leader);
   const put = { kind: 'put', key: 'k', value } as const;
@@ -49,8 +49,8 @@ test(
   { tags: ['long'], timeout: 120_000 },
   async () => {
     using folder = temporaryFolder();
-    await using pods = await startPods({}, { name: 'differs' });
-    const { cluster } = pods;
+    await using started = await startMembers({}, { name: 'differs' });
+    const { cluster } = started;
     const leader = await cluster.leader();
     const [follower = leader] = cluster.except(leader);
     const put = { kind: 'put', key: 'k', value } as const;

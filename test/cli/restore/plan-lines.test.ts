@@ -2,7 +2,7 @@ import { beforeEach, expect, test, vi } from 'vitest';
 import { doneLines, planLines } from '../../../src/cli/restore/plan-lines.ts';
 import { readToken } from '../../../src/cli/restore/read-token.ts';
 import { restoreCommand } from '../../../src/cli/restore/restore-command.ts';
-import type { Answer } from '../../../src/backup/restore/running-members.ts';
+import type { AddressState } from '../../../src/backup/restore/running-members.ts';
 import { readMembers } from '../../../src/backup/restore/planned-member.ts';
 import type { RestorePlan } from '../../../src/backup/restore/settle-plan.ts';
 import { manifest, summary } from '../../fixtures/rehearsal.ts';
@@ -91,7 +91,7 @@ test('the plan asks for a separate WAL directory only if none is named', () => {
 });
 
 test('the plan distinguishes closed ports, silent hosts and a running old cluster', () => {
-  const probed = (text: string, answer: Answer) =>
+  const probed = (text: string, answer: AddressState) =>
     ({ text, url: text, host: text, port: 1, answer, isUnrelated: true }) as const;
   const answers = [
     probed('a:1', 'refused'),

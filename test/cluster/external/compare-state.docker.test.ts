@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import { rememberState } from '../../../src/cluster/external/compare-state.ts';
-import { startPods } from '../../fixtures/docker/pods.ts';
+import { startMembers } from '../../fixtures/docker/members.ts';
 
 test("warns of others' firewall rules, and fails if one of drill's is left", async () => {
-  await using pods = await startPods({ members: 1 }, { name: 'compare-state' });
-  const member = await pods.cluster.leader();
+  await using started = await startMembers({ members: 1 }, { name: 'compare-state' });
+  const member = await started.cluster.leader();
   const warnings: string[] = [];
   const compare = await rememberState([member], (message) => warnings.push(message));
 

@@ -22,7 +22,7 @@ import {
   expireLease,
   startLeaseHolder,
 } from '../../fixtures/docker/lease-holder.ts';
-import { leftoversOf, newRun, silently } from '../../fixtures/docker/pods.ts';
+import { leftoversOf, newRun, silently } from '../../fixtures/docker/members.ts';
 
 const engine = await connectEngine({ env: process.env });
 const runs: string[] = [];

@@ -6,45 +6,51 @@ import { labelsFor, nameOf } from '../../../src/cluster/started/naming.ts';
 import { removeRun } from '../../../src/cluster/started/remove-run.ts';
 import { type Session, openSession } from '../../../src/cluster/session.ts';
 import { ensureToolbox } from '../../../src/docker/images/ensure-toolbox.ts';
-import { type Pods, leftoversOf, newRun, silently, startPods } from '../../fixtures/docker/pods.ts';
+import {
+  type TestMembers,
+  leftoversOf,
+  newRun,
+  silently,
+  startMembers,
+} from '../../fixtures/docker/members.ts';
 
 const dataBytes = 320 * 1024 * 1024;
 const walBytes = 400 * 1024 * 1024;
 
-let pods: Pods;
+let started: TestMembers;
 let helper: Session;
 /** An unrelated loop device, on a file with a similar name. */
 let foreign: Session;
 const foreignRun = newRun('foreign');
 let foreignDevice = '';
 beforeAll(async () => {
-  pods = await startPods(
+  started = await startMembers(
     { members: 1, disks: { data: dataBytes, wal: walBytes } },
     { name: 'disks' },
   );
-  const found = await findHelper(pods.engine, pods.run);
+  const found = await findHelper(started.engine, started.run);
   if (!found) throw new Error('the run has no helper');
   helper = await openSession(found, 'the helper');
   foreign = await startForeign();
   foreignDevice = (
     await foreign.must(
-      `truncate -s 1M /tmp/drill-other-${pods.run}-m1-data.img && losetup -f --show /tmp/drill-other-${pods.run}-m1-data.img`,
+      `truncate -s 1M /tmp/drill-other-${started.run}-m1-data.img && losetup -f --show /tmp/drill-other-${started.run}-m1-data.img`,
     )
   ).trim();
 });
 afterAll(async () => {
   await foreign?.run(`losetup -d ${foreignDevice}`);
   await foreign?.[Symbol.asyncDispose]();
-  await removeRun(pods.engine, foreignRun);
-  expect(await leftoversOf(pods.engine, foreignRun)).toEqual([]);
+  await removeRun(started.engine, foreignRun);
+  expect(await leftoversOf(started.engine, foreignRun)).toEqual([]);
   await helper?.[Symbol.asyncDispose]();
-  await pods?.[Symbol.asyncDispose]();
+  await started?.[Symbol.asyncDispose]();
 });
 
 async function startForeign(): Promise<Session> {
-  const container = await pods.engine.docker.createContainer({
+  const container = await started.engine.docker.createContainer({
     name: nameOf({ run: foreignRun, drill: 'foreign' }, 'loop'),
-    Image: await ensureToolbox({ engine: pods.engine, announce: silently }),
+    Image: await ensureToolbox({ engine: started.engine, announce: silently }),
     Entrypoint: ['sleep', '300'],
     Labels: labelsFor({ run: foreignRun, drill: 'foreign' }, 'helper'),
     HostConfig: {
@@ -67,7 +73,7 @@ const loops = async (): Promise<string[]> => {
   const listed = await foreign.must(`
 for file in /sys/block/loop*/loop/backing_file; do
   [ -e "$file" ] || continue
-  grep -q '/drill-${pods.run}-' "$file" || continue
+  grep -q '/drill-${started.run}-' "$file" || continue
   echo "$(basename "$(cat "$file")") $(blockdev --getsize64 "/dev/$(basename "$(dirname "$(dirname "$file")")")")"
 done; true`);
   return listed
@@ -87,16 +93,16 @@ const deviceOf = async (run: string): Promise<string | undefined> => {
 
 test('data and WAL are on separate file systems of the requested size', async () => {
   expect(await loops()).toEqual([
-    `drill-${pods.run}-m1-data.img ${dataBytes}`,
-    `drill-${pods.run}-m1-wal.img ${walBytes}`,
+    `drill-${started.run}-m1-data.img ${dataBytes}`,
+    `drill-${started.run}-m1-wal.img ${walBytes}`,
   ]);
-  const etcd = pods.engine.docker.getContainer(`drill-${pods.run}-m1`);
+  const etcd = started.engine.docker.getContainer(`drill-${started.run}-m1`);
   for (const path of ['/data/etcd/member/snap/db', '/wal/etcd/0.tmp'])
     await expect(etcd.infoArchive({ path })).resolves.toBeDefined();
   const { Mounts } = await etcd.inspect();
   expect(Mounts.map(({ Name, Destination }) => `${Name}:${Destination}`).toSorted()).toEqual([
-    `drill-${pods.run}-m1-data:/data`,
-    `drill-${pods.run}-m1-wal:/wal`,
+    `drill-${started.run}-m1-data:/data`,
+    `drill-${started.run}-m1-wal:/wal`,
   ]);
 });
 
@@ -110,26 +116,26 @@ test('creates no volume if the run ended meanwhile', async () => {
     },
   };
   const identity = { run: foreignRun, drill: 'foreign' };
-  const context = { engine: pods.engine, identity, helper: late, signal: end.signal };
+  const context = { engine: started.engine, identity, helper: late, signal: end.signal };
   await expect(
     createDisk(context, 'm1', 'data', { sizeBytes: dataBytes, mapper: false }),
   ).rejects.toThrow('The run is ending.');
-  const { Volumes } = await pods.engine.docker.listVolumes();
+  const { Volumes } = await started.engine.docker.listVolumes();
   expect(Volumes.map(({ Name }) => Name)).not.toContain(nameOf(identity, 'm1-data'));
 });
 
 test('a removed run leaves no loop device, and other devices stay', async () => {
-  const removed = await removeRun(pods.engine, pods.run);
+  const removed = await removeRun(started.engine, started.run);
   // Docker may refuse to remove something at first, and each attempt detaches what is left.
   expect(new Set(removed.loopDevices).size).toBe(2);
   expect(removed.loopDevices).not.toContain(foreignDevice);
   await expect.poll(loops, { timeout: 30_000 }).toEqual([]);
   expect(await foreign.must(`losetup ${foreignDevice}`)).toContain('drill-other-');
-  expect((await removeRun(pods.engine, pods.run)).loopDevices).toEqual([]);
+  expect((await removeRun(started.engine, started.run)).loopDevices).toEqual([]);
 });
 
 test('finds disks by their backing files if the helper was removed', async () => {
-  const lost = await startPods({ members: 1, disks: { data: dataBytes } }, { name: 'lost' });
+  const lost = await startMembers({ members: 1, disks: { data: dataBytes } }, { name: 'lost' });
   const device = await deviceOf(lost.run);
   const removeByHand = async (part: string): Promise<void> =>
     lost.engine.docker.getContainer(`drill-${lost.run}-${part}`).remove({ force: true });
@@ -146,15 +152,15 @@ test('detaches a stray disk whose file is gone, but not one of an existing run o
   const device = (
     await foreign.must(`truncate -s 1M ${image} && losetup -f --show ${image}`)
   ).trim();
-  expect(await detachStrayDisks(pods.engine, (run) => run === foreignRun)).toEqual([]);
+  expect(await detachStrayDisks(started.engine, (run) => run === foreignRun)).toEqual([]);
   await foreign.must(`rm ${image}`);
-  expect(await detachStrayDisks(pods.engine, () => false)).toEqual([]);
-  expect(await detachStrayDisks(pods.engine, (run) => run === foreignRun)).toEqual([device]);
+  expect(await detachStrayDisks(started.engine, () => false)).toEqual([]);
+  expect(await detachStrayDisks(started.engine, (run) => run === foreignRun)).toEqual([device]);
   await expect.poll(() => deviceOf(foreignRun), { timeout: 30_000 }).toBeUndefined();
 });
 
 test('detaches a disk that the helper itself has mounted and frozen', async () => {
-  const { engine } = pods;
+  const { engine } = started;
   const identity = { run: newRun('mounted'), drill: 'mounted' };
   const toolbox = await ensureToolbox({ engine, announce: silently });
   try {

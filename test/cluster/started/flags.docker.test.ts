@@ -9,7 +9,7 @@ import { supportedFlags } from '../../../src/cluster/started/supported-flags.ts'
 import { type ClusterSpecInput, parseClusterSpec } from '../../../src/cluster/spec.ts';
 import { connectEngine } from '../../../src/docker/connect-engine.ts';
 import type { EtcdImage } from '../../../src/docker/engine.ts';
-import { etcdOf } from '../../fixtures/docker/pods.ts';
+import { etcdOf } from '../../fixtures/docker/members.ts';
 
 const engine = await connectEngine({ env: process.env });
 const sources = {

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import type { Member } from '../../../src/cluster/member.ts';
 import { createMember } from '../../../src/cluster/started/create-member.ts';
 import type { MemberLog } from '../../../src/cluster/member-log.ts';
-import type { Pod } from '../../../src/cluster/started/pod.ts';
+import type { Sandbox } from '../../../src/cluster/started/sandbox.ts';
 import type { Engine } from '../../../src/docker/engine.ts';
 import type { JournalEvent } from '../../../src/record/journal/events.ts';
 
@@ -23,7 +23,7 @@ async function running() {
   } as unknown as Docker.Container;
   let clock = 5;
   const member = await createMember(
-    { name: 'm1', clientAddress: '127.0.0.1:1' } as Pod,
+    { name: 'm1', clientAddress: '127.0.0.1:1' } as Sandbox,
     { reference: 'etcd', version: '3.7.3', source: 'go:3.7.3' },
     {
       engine: {} as Engine,

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { withMemberFiles } from '../../../src/cluster/started/member-files.ts';
 import { nameOf } from '../../../src/cluster/started/naming.ts';
 import { type LeaseHolder, startLeaseHolder } from '../../fixtures/docker/lease-holder.ts';
-import { leftoversOf } from '../../fixtures/docker/pods.ts';
+import { leftoversOf } from '../../fixtures/docker/members.ts';
 
 let holder: LeaseHolder;
 beforeAll(async () => {

@@ -6,7 +6,7 @@ import { removeRun } from '../../../src/cluster/started/remove-run.ts';
 import { connectEngine } from '../../../src/docker/connect-engine.ts';
 import type { Engine } from '../../../src/docker/engine.ts';
 import { ensureToolbox } from '../../../src/docker/images/ensure-toolbox.ts';
-import { leftoversOf, newRun, silently } from '../../fixtures/docker/pods.ts';
+import { leftoversOf, newRun, silently } from '../../fixtures/docker/members.ts';
 
 const engine = await connectEngine({ env: process.env });
 const toolbox = await ensureToolbox({ engine, announce: silently });

@@ -5,24 +5,24 @@ import type { Revive } from '../../../src/cluster/revive.ts';
 import { smallestDiskBytes } from '../../../src/cluster/spec.ts';
 import type { EtcdClient } from '../../../src/etcd/client.ts';
 import { type KeyspaceRead, readOnceLed } from '../../../src/run/read-keyspace.ts';
-import { type Pods, startPods } from '../../fixtures/docker/pods.ts';
+import { type TestMembers, startMembers } from '../../fixtures/docker/members.ts';
 
-let pods: Pods;
+let started: TestMembers;
 beforeAll(async () => {
   const disks = { data: smallestDiskBytes, cloneable: true };
-  pods = await startPods({ members: 3, disks }, { name: 'revive' });
+  started = await startMembers({ members: 3, disks }, { name: 'revive' });
 });
-afterAll(() => pods?.[Symbol.asyncDispose]());
+afterAll(() => started?.[Symbol.asyncDispose]());
 
 const revival = async (): Promise<Revive> => {
-  const revive = await pods.cluster.revival?.();
+  const revive = await started.cluster.revival?.();
   if (!revive) throw new Error('the cluster cannot be revived');
   return revive;
 };
 
 /** Writes until the cluster acknowledges it. */
 async function put(value: string): Promise<void> {
-  const { client } = pods.cluster.member('m1');
+  const { client } = started.cluster.member('m1');
   await expect
     .poll(() => client.perform({ kind: 'put', key: 'k', value }, { deadlineMs: 5000 }), {
       timeout: 30_000,
@@ -34,7 +34,7 @@ const readWhole = (client: EtcdClient): Promise<KeyspaceRead> =>
   readOnceLed(client, undefined, 20_000);
 
 test('a clone holds what was acknowledged before, and its cluster does not disturb the running one', async () => {
-  const { cluster } = pods;
+  const { cluster } = started;
   const { session } = requireDisk(cluster.member('m1'));
   await put('before');
   await session.must(cloneDisks('one'));
@@ -72,7 +72,7 @@ test('says why a cluster does not start', async () => {
 });
 
 test('starts the members that would come back, with their present flags', async () => {
-  const { cluster } = pods;
+  const { cluster } = started;
   const { session } = requireDisk(cluster.member('m1'));
   const before = await revival();
   expect(await revival()).toBe(before);
@@ -91,7 +91,10 @@ test('starts the members that would come back, with their present flags', async 
 
 test('a learner has started if it refuses the login', { tags: ['long'] }, async () => {
   const disks = { data: smallestDiskBytes, cloneable: true };
-  await using secured = await startPods({ members: 1, disks, auth: true }, { name: 'revive-auth' });
+  await using secured = await startMembers(
+    { members: 1, disks, auth: true },
+    { name: 'revive-auth' },
+  );
   const { cluster } = secured;
   await cluster.add({ learner: true });
   const revive = await cluster.revival?.();

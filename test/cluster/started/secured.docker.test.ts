@@ -1,13 +1,13 @@
 import { describe, expect, test } from 'vitest';
 import { type Access, openClient } from '../../../src/etcd/client.ts';
-import { startPods } from '../../fixtures/docker/pods.ts';
+import { startMembers } from '../../fixtures/docker/members.ts';
 
 const put = (key: string) => ({ kind: 'put', key, value: 'v' }) as const;
 
 describe.each([[{ tls: true, auth: true }], [{ auth: true }]])('a cluster with %j', (secured) => {
   test('lets the load write its own keys only, and strangers nothing', async () => {
-    await using pods = await startPods({ members: 1, ...secured });
-    const [member] = pods.cluster.members;
+    await using started = await startMembers({ members: 1, ...secured });
+    const [member] = started.cluster.members;
     if (!member) throw new Error('there is no member');
     const write = async (access: Access, key: string): Promise<string> => {
       const target = { member: member.name, address: member.clientAddress, ...access };

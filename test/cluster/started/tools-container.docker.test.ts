@@ -5,7 +5,7 @@ import { type ToolsContext, toolsOf } from '../../../src/cluster/started/tools-c
 import { ensureToolbox } from '../../../src/docker/images/ensure-toolbox.ts';
 import { UndoStack } from '../../../src/lib/undo-stack.ts';
 import { type LeaseHolder, startLeaseHolder } from '../../fixtures/docker/lease-holder.ts';
-import { leftoversOf, silently } from '../../fixtures/docker/pods.ts';
+import { leftoversOf, silently } from '../../fixtures/docker/members.ts';
 
 let holder: LeaseHolder;
 let context: Omit<ToolsContext, 'undo'>;

@@ -4,18 +4,18 @@ import { bitFlip, flipBit } from '../../../src/faults/disk/bit-flip.ts';
 import { dataLoss } from '../../../src/faults/disk/data-loss.ts';
 import { truncate } from '../../../src/faults/disk/truncate.ts';
 import { FaultNotVerified } from '../../../src/cluster/fault.ts';
-import { type Pods, startPods } from '../../fixtures/docker/pods.ts';
+import { type TestMembers, startMembers } from '../../fixtures/docker/members.ts';
 import { withStorageVersion } from '../../fixtures/docker/storage-version.ts';
 
-let pods: Pods;
+let started: TestMembers;
 let m1: Member;
 beforeAll(async () => {
-  pods = await startPods({ members: 1, snapshotCount: 100 }, { name: 'rot' });
-  m1 = pods.cluster.member('m1');
+  started = await startMembers({ members: 1, snapshotCount: 100 }, { name: 'rot' });
+  m1 = started.cluster.member('m1');
   // Until then it writes by itself, and could overwrite a flipped bit.
   await withStorageVersion(m1.client);
 });
-afterAll(() => pods?.[Symbol.asyncDispose]());
+afterAll(() => started?.[Symbol.asyncDispose]());
 
 const value = async (): Promise<string | undefined> => {
   const read = await m1.client.perform({ kind: 'range', key: 'k' }, { deadlineMs: 5000 });

@@ -12,20 +12,20 @@ import { diskStall } from '../../../src/faults/disk/disk-stall.ts';
 import { diskThrottle } from '../../../src/faults/disk/disk-throttle.ts';
 import { FaultNotVerified, type HealableFault } from '../../../src/cluster/fault.ts';
 import { lines } from '../../fixtures/lines.ts';
-import { type Pods, startPods } from '../../fixtures/docker/pods.ts';
+import { type TestMembers, startMembers } from '../../fixtures/docker/members.ts';
 import { withStorageVersion } from '../../fixtures/docker/storage-version.ts';
 import { until } from '../../fixtures/until.ts';
 
-let pods: Pods;
+let started: TestMembers;
 let m1: Member;
 beforeAll(async () => {
   const disks = { data: smallestDiskBytes, wal: smallestDiskBytes };
-  pods = await startPods({ members: 1, disks }, { name: 'disk-faults' });
-  m1 = pods.cluster.member('m1');
+  started = await startMembers({ members: 1, disks }, { name: 'disk-faults' });
+  m1 = started.cluster.member('m1');
   // Until then it writes by itself, and would exit if its disk was full.
   await withStorageVersion(m1.client);
 });
-afterAll(() => pods?.[Symbol.asyncDispose]());
+afterAll(() => started?.[Symbol.asyncDispose]());
 
 let puts = 0;
 const put = async (): Promise<string> => {
@@ -263,7 +263,7 @@ test('rejects faults on the same disk that conflict with each other', async () =
   const tryPrepare = async (fault: HealableFault): Promise<string> =>
     fault.prepare(`t${++id}`).then(() => 'prepared', messageOf);
   {
-    await using _ = await pods.cluster.inject(diskFull(m1, { disk: 'wal', free: 5_000_000 }));
+    await using _ = await started.cluster.inject(diskFull(m1, { disk: 'wal', free: 5_000_000 }));
     const refused =
       'The wal disk of m1 already has a fault that conflicts with this one, "Fill the wal disk of m1, except for 5000000 bytes": heal it first.';
     expect(await tryPrepare(diskStall(m1, { disk: 'wal' }))).toBe(refused);
@@ -272,7 +272,7 @@ test('rejects faults on the same disk that conflict with each other', async () =
     expect(await tryPrepare(diskStall(m1))).toBe('prepared');
   }
   {
-    await using _ = await pods.cluster.inject(diskStall(m1, { disk: 'wal' }));
+    await using _ = await started.cluster.inject(diskStall(m1, { disk: 'wal' }));
     for (const fault of [diskFull, diskNoisy, diskStall, diskReadOnly])
       expect(await tryPrepare(fault(m1, { disk: 'wal' }))).toMatch(/ conflicts with this one, "Stall the wal disk of m1": /); // oxfmt-ignore
   }

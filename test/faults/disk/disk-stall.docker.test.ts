@@ -4,15 +4,18 @@ import { requireDisk, withTimeout, withMount } from '../../../src/cluster/member
 import type { Member } from '../../../src/cluster/member.ts';
 import { smallestDiskBytes } from '../../../src/cluster/spec.ts';
 import { diskStall } from '../../../src/faults/disk/disk-stall.ts';
-import { type Pods, startPods } from '../../fixtures/docker/pods.ts';
+import { type TestMembers, startMembers } from '../../fixtures/docker/members.ts';
 
-let pods: Pods;
+let started: TestMembers;
 let m1: Member;
 beforeAll(async () => {
-  pods = await startPods({ members: 1, disks: { data: smallestDiskBytes } }, { name: 'stall' });
-  m1 = pods.cluster.member('m1');
+  started = await startMembers(
+    { members: 1, disks: { data: smallestDiskBytes } },
+    { name: 'stall' },
+  );
+  m1 = started.cluster.member('m1');
 });
-afterAll(() => pods?.[Symbol.asyncDispose]());
+afterAll(() => started?.[Symbol.asyncDispose]());
 
 let puts = 0;
 const put = async (deadlineMs = 10_000): Promise<string> => {

@@ -7,7 +7,7 @@ import { diskErrors } from '../../../src/faults/disk/disk-errors.ts';
 import { diskLatency } from '../../../src/faults/disk/disk-latency.ts';
 import { FaultNotVerified, type PreparedFault } from '../../../src/cluster/fault.ts';
 import { ensureToolbox } from '../../../src/docker/images/ensure-toolbox.ts';
-import { type Pods, silently, startPods } from '../../fixtures/docker/pods.ts';
+import { type TestMembers, silently, startMembers } from '../../fixtures/docker/members.ts';
 import { until } from '../../fixtures/until.ts';
 
 const engine = await connectEngine({ env: process.env });
@@ -18,20 +18,20 @@ const spec = { members: 1, disks: { data: smallestDiskBytes, mapper: true } };
 test.skipIf(mapper)(
   'rejects a kernel without device-mapper, and creates no containers',
   async () => {
-    await expect(startPods(spec, { name: 'mapper' })).rejects.toThrow(
+    await expect(startMembers(spec, { name: 'mapper' })).rejects.toThrow(
       'The kernel of the Docker host has no device-mapper, which `disks: { mapper: true }` needs: run `modprobe dm-mod` there, or use another host. `drill doctor` checks it.',
     );
   },
 );
 
 describe.runIf(mapper)('with a device-mapper layer', () => {
-  let pods: Pods;
+  let started: TestMembers;
   let m1: Member;
   beforeAll(async () => {
-    pods = await startPods(spec, { name: 'mapper' });
-    m1 = pods.cluster.member('m1');
+    started = await startMembers(spec, { name: 'mapper' });
+    m1 = started.cluster.member('m1');
   }, 300_000);
-  afterAll(() => pods?.[Symbol.asyncDispose](), 120_000);
+  afterAll(() => started?.[Symbol.asyncDispose](), 120_000);
 
   const table = (): Promise<string> => m1.disk!.session.must(`dmsetup table; grep ' /tmp/' /proc/mounts; true`); // oxfmt-ignore
   let puts = 0;

@@ -10,18 +10,18 @@ import type { Member } from '../../../src/cluster/member.ts';
 import { smallestDiskBytes } from '../../../src/cluster/spec.ts';
 import { powerLoss } from '../../../src/faults/disk/power-loss.ts';
 import { syncDisks } from '../../../src/steps/sync-disks.ts';
-import { type Pods, healthy, startPods } from '../../fixtures/docker/pods.ts';
+import { type TestMembers, healthy, startMembers } from '../../fixtures/docker/members.ts';
 
-let pods: Pods;
+let started: TestMembers;
 let m1: Member;
 let m2: Member;
 beforeAll(async () => {
   const disks = { data: smallestDiskBytes, cloneable: true };
-  pods = await startPods({ members: 2, disks }, { name: 'power' });
-  [m1, m2] = [pods.cluster.member('m1'), pods.cluster.member('m2')];
-  await syncDisks(pods.cluster.members);
+  started = await startMembers({ members: 2, disks }, { name: 'power' });
+  [m1, m2] = [started.cluster.member('m1'), started.cluster.member('m2')];
+  await syncDisks(started.cluster.members);
 });
-afterAll(() => pods?.[Symbol.asyncDispose]());
+afterAll(() => started?.[Symbol.asyncDispose]());
 
 const put = async (value: string): Promise<string> =>
   (await m1.client.perform({ kind: 'put', key: 'k', value }, { deadlineMs: 5000 })).status;
@@ -40,7 +40,7 @@ test('rejects a member without a separate disk, and says how to add one', () => 
 });
 
 test('works on disks that cannot be cloned', async () => {
-  await using plain = await startPods(
+  await using plain = await startMembers(
     { members: 1, disks: { data: smallestDiskBytes } },
     { name: 'plain' },
   );

@@ -8,17 +8,17 @@ import {
 import { messageOf } from '../../../src/lib/errors.ts';
 import { bridge, majoritiesRing } from '../../../src/faults/network/cut-shapes.ts';
 import { partition, partitionAlong } from '../../../src/faults/network/partition.ts';
-import { type Pods, healthy, startPods } from '../../fixtures/docker/pods.ts';
+import { type TestMembers, healthy, startMembers } from '../../fixtures/docker/members.ts';
 
-let pods: Pods;
+let started: TestMembers;
 let members: Member[];
 let m1: Member, m2: Member, m3: Member, m4: Member;
 beforeAll(async () => {
-  pods = await startPods({ members: 4 }, { name: 'modes' });
-  members = [...pods.cluster.members];
+  started = await startMembers({ members: 4 }, { name: 'modes' });
+  members = [...started.cluster.members];
   [m1, m2, m3, m4] = members as [Member, Member, Member, Member];
 });
-afterAll(() => pods?.[Symbol.asyncDispose]());
+afterAll(() => started?.[Symbol.asyncDispose]());
 
 /** Filter and NAT rules without counters. Docker's DNS uses the NAT rules. */
 const rulesEverywhere = (): Promise<string[]> =>
@@ -157,7 +157,7 @@ describe('a one-way cut is not verified if', () => {
 
 describe('a cut from clients', () => {
   // The cuts before may have left no leader.
-  beforeAll(() => pods.cluster.converges({ within: '30s' }));
+  beforeAll(() => started.cluster.converges({ within: '30s' }));
 
   test('drops requests of clients, but not of members', async () => {
     await whileInjected(partition([m1], [m2, m3, m4], { scope: 'client' }), async (prepared) => {
@@ -200,7 +200,7 @@ describe('a cut from clients', () => {
       });
     } finally {
       await m4.start();
-      await pods.cluster.converges({ within: '30s' });
+      await started.cluster.converges({ within: '30s' });
     }
   });
 

@@ -9,16 +9,16 @@ import {
 } from '../../../src/cluster/fault.ts';
 import { flapping, repeatedly } from '../../../src/faults/network/flapping.ts';
 import { partition } from '../../../src/faults/network/partition.ts';
-import { type Pods, startPods } from '../../fixtures/docker/pods.ts';
+import { type TestMembers, startMembers } from '../../fixtures/docker/members.ts';
 import { until } from '../../fixtures/until.ts';
 
-let pods: Pods;
+let started: TestMembers;
 let m1: Member, m2: Member, m3: Member;
 beforeAll(async () => {
-  pods = await startPods({}, { name: 'flapping' });
-  [m1, m2, m3] = pods.cluster.members as [Member, Member, Member];
+  started = await startMembers({}, { name: 'flapping' });
+  [m1, m2, m3] = started.cluster.members as [Member, Member, Member];
 });
-afterAll(() => pods?.[Symbol.asyncDispose]());
+afterAll(() => started?.[Symbol.asyncDispose]());
 
 const rulesEverywhere = (): Promise<string[]> =>
   Promise.all([m1, m2, m3].map(({ session }) => session.must('iptables-save -t filter | grep DRILL; true'))); // oxfmt-ignore
@@ -68,7 +68,7 @@ describe('a flapping fault', () => {
     } finally {
       await prepared.heal();
     }
-    await pods.cluster.converges({ within: '30s' });
+    await started.cluster.converges({ within: '30s' });
   });
 
   test('has the same undo as its fault, and can be reverted at any time', async () => {
@@ -126,11 +126,11 @@ describe('a flapping fault', () => {
   });
 
   test('can repeat any fault that can be reverted', async () => {
-    await using fault = await pods.cluster.inject(
+    await using fault = await started.cluster.inject(
       flapping([m1], [m2, m3], { fault: 'reset', on: '1s', off: '1s', cycles: 1 }),
     );
     await fault.heal();
-    const proved = pods.events.findLast(({ type }) => type === 'fault.proved');
+    const proved = started.events.findLast(({ type }) => type === 'fault.proved');
     expect(proved).toMatchObject({
       evidence: [
         expect.stringMatching(/^m1: [1-9]\d* connections reset \(/),

@@ -10,19 +10,19 @@ import {
 import { removeChain } from '../../../src/faults/network/iptables-rules.ts';
 import { partition } from '../../../src/faults/network/partition.ts';
 import { expireFault } from '../../fixtures/docker/lease-holder.ts';
-import { type Pods, startPods } from '../../fixtures/docker/pods.ts';
+import { type TestMembers, startMembers } from '../../fixtures/docker/members.ts';
 
-let pods: Pods;
+let started: TestMembers;
 let m1: Member, m2: Member, m3: Member;
 beforeAll(async () => {
-  pods = await startPods({}, { name: 'partition' });
-  [m1, m2, m3] = ['m1', 'm2', 'm3'].map((name) => pods.cluster.member(name)) as [
+  started = await startMembers({}, { name: 'partition' });
+  [m1, m2, m3] = ['m1', 'm2', 'm3'].map((name) => started.cluster.member(name)) as [
     Member,
     Member,
     Member,
   ];
 });
-afterAll(() => pods?.[Symbol.asyncDispose]());
+afterAll(() => started?.[Symbol.asyncDispose]());
 
 /** Filter and NAT rules without counters. */
 const allRules = async (member: Member): Promise<string> => {
@@ -132,7 +132,7 @@ describe('a partition', () => {
         );
       } finally {
         await m3.start();
-        await pods.cluster.converges({ within: '30s' });
+        await started.cluster.converges({ within: '30s' });
       }
     });
   });
@@ -336,9 +336,9 @@ describe('a partition is not verified if', () => {
 
 describe('the life cycle of a partition', () => {
   test('records every phase, and reverts once', async () => {
-    const since = pods.events.length;
+    const since = started.events.length;
     {
-      await using fault = await pods.cluster.inject(partition([m1], [m2, m3]));
+      await using fault = await started.cluster.inject(partition([m1], [m2, m3]));
       expect(await undosOf(m1)).toEqual([fault.id]);
       await fault.heal();
     }
@@ -349,7 +349,9 @@ describe('the life cycle of a partition', () => {
       'fault.healing',
       'fault.healed',
     ]);
-    expect(pods.events.slice(since).find(({ type }) => type === 'fault.injecting')).toMatchObject({
+    expect(
+      started.events.slice(since).find(({ type }) => type === 'fault.injecting'),
+    ).toMatchObject({
       name: 'partition',
       title: 'Cut off m1 from m2 and m3 (peer traffic)',
       targets: ['m1', 'm2', 'm3'],
@@ -369,8 +371,8 @@ describe('the life cycle of a partition', () => {
   });
 
   test('reports missing rules once, and still reverts', async () => {
-    const since = pods.events.length;
-    const fault = await pods.cluster.inject(partition([m1], [m2]));
+    const since = started.events.length;
+    const fault = await started.cluster.inject(partition([m1], [m2]));
     await m2.session.must(removeChain(fault.id));
     await fault.heal();
     expect(typesOf(since)).toEqual([
@@ -382,13 +384,13 @@ describe('the life cycle of a partition', () => {
       'fault.healed',
     ]);
     const reason = `the firewall rules of ${fault.id} are missing on m2`;
-    expect(pods.events.slice(since)).toContainEqual(
+    expect(started.events.slice(since)).toContainEqual(
       expect.objectContaining({ type: 'fault.unproved', fault: fault.id, reason }),
     );
   });
 
   test('an undo fails if it cannot read the rules', async () => {
-    const fault = await pods.cluster.inject(partition([m1], [m2]));
+    const fault = await started.cluster.inject(partition([m1], [m2]));
     const failing = `iptables() { return 4; }\n${removeChain(fault.id)}`;
     expect((await m2.session.run(failing)).code).not.toBe(0);
     await fault.heal();
@@ -396,8 +398,8 @@ describe('the life cycle of a partition', () => {
 
   test('is reverted automatically when its time is up', async () => {
     const before = await rulesEverywhere();
-    const since = pods.events.length;
-    const fault = await pods.cluster.inject(partition([m1], [m2]));
+    const since = started.events.length;
+    const fault = await started.cluster.inject(partition([m1], [m2]));
     await expireFault(m2.session, fault.id);
     expect(await m2.session.run(`iptables -nL DRILL_${fault.id}_IN`)).toMatchObject({ code: 1 });
     await fault.heal();
@@ -427,7 +429,7 @@ const jump = (fault: string): string =>
   `INPUT -m comment --comment drill:${fault} -j DRILL_${fault}_IN`;
 
 const typesOf = (since: number): string[] =>
-  pods.events
+  started.events
     .slice(since)
     .map(({ type }) => type)
     .filter((type) => type.startsWith('fault.'));

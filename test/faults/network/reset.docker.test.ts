@@ -2,16 +2,16 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { Member } from '../../../src/cluster/member.ts';
 import { FaultNotVerified } from '../../../src/cluster/fault.ts';
 import { reset } from '../../../src/faults/network/reset.ts';
-import { type Pods, startPods } from '../../fixtures/docker/pods.ts';
+import { type TestMembers, startMembers } from '../../fixtures/docker/members.ts';
 import { lines } from '../../fixtures/lines.ts';
 
-let pods: Pods;
+let started: TestMembers;
 let m1: Member, m2: Member, m3: Member;
 beforeAll(async () => {
-  pods = await startPods({}, { name: 'reset' });
-  [m1, m2, m3] = pods.cluster.members as [Member, Member, Member];
+  started = await startMembers({}, { name: 'reset' });
+  [m1, m2, m3] = started.cluster.members as [Member, Member, Member];
 });
-afterAll(() => pods?.[Symbol.asyncDispose]());
+afterAll(() => started?.[Symbol.asyncDispose]());
 
 describe('a reset', () => {
   test.each(['peer', 'client'] as const)(
@@ -28,7 +28,7 @@ describe('a reset', () => {
       expect(await prepared.verifyHealed()).toEqual([
         expect.stringMatching(/^m1: [1-9]\d* connections are open again$/),
       ]);
-      await pods.cluster.converges({ within: '30s' });
+      await started.cluster.converges({ within: '30s' });
     },
   );
 

@@ -16,17 +16,17 @@ import { partition } from '../../../src/faults/network/partition.ts';
 import { reorder } from '../../../src/faults/network/reorder.ts';
 import { roundTripsBetween } from '../../../src/faults/network/zones.ts';
 import { expireFault } from '../../fixtures/docker/lease-holder.ts';
-import { type Pods, startPods } from '../../fixtures/docker/pods.ts';
+import { type TestMembers, startMembers } from '../../fixtures/docker/members.ts';
 
-let pods: Pods;
+let started: TestMembers;
 let m1: Member, m2: Member, m3: Member;
 /** Whether the kernel has netem. Without it, faults that need it are rejected. */
 let netem: boolean;
 beforeAll(async () => {
   // Timeouts long enough that no fault in these tests causes an election.
   const spec = { zones: ['a', 'a', 'b'], heartbeatMs: 500, electionMs: 5000 };
-  pods = await startPods(spec, { name: 'shaping' });
-  [m1, m2, m3] = ['m1', 'm2', 'm3'].map((name) => pods.cluster.member(name)) as [
+  started = await startMembers(spec, { name: 'shaping' });
+  [m1, m2, m3] = ['m1', 'm2', 'm3'].map((name) => started.cluster.member(name)) as [
     Member,
     Member,
     Member,
@@ -34,7 +34,7 @@ beforeAll(async () => {
   const tried = 'tc qdisc add dev lo root netem delay 1us && tc qdisc del dev lo root';
   netem = (await m1.session.run(tried)).code === 0;
 });
-afterAll(() => pods?.[Symbol.asyncDispose]());
+afterAll(() => started?.[Symbol.asyncDispose]());
 
 /** Everything these faults change on a member, without counters. */
 const traces = async ({ session }: Member): Promise<string> => {
@@ -313,12 +313,12 @@ describe('shaping is not verified if', () => {
 
 test('shaping is reverted automatically when its time is up', async () => {
   const before = await tracesEverywhere();
-  const since = pods.events.length;
-  const fault = await pods.cluster.inject(roundTripsBetween([m1, m2, m3], { 'a-b': 60 }));
+  const since = started.events.length;
+  const fault = await started.cluster.inject(roundTripsBetween([m1, m2, m3], { 'a-b': 60 }));
   await Promise.all([m1, m2, m3].map(({ session }) => expireFault(session, fault.id)));
   await expect.poll(() => shortestRttMs(m1, m3), { timeout: 30_000 }).toBeLessThan(30);
   await fault.heal();
-  const types = pods.events.slice(since).map(({ type }) => type);
+  const types = started.events.slice(since).map(({ type }) => type);
   expect(types).toContain('fault.unproved');
   expect(types.filter((type) => type.startsWith('fault.')).slice(-3)).toEqual([
     'fault.healing',

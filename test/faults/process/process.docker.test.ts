@@ -11,21 +11,23 @@ import { wrongFlag } from '../../../src/faults/process/wrong-flag.ts';
 import { messageOf } from '../../../src/lib/errors.ts';
 import { docker } from '../../fixtures/docker/docker.ts';
 import { injectAndHeal, prepareFault, runUndoScripts } from '../../fixtures/fault-phases.ts';
-import { type Pods, healthy, startPods } from '../../fixtures/docker/pods.ts';
+import { type TestMembers, healthy, startMembers } from '../../fixtures/docker/members.ts';
 
-let pods: Pods;
+let started: TestMembers;
 let m1: Member;
 beforeAll(async () => {
-  pods = await startPods({ members: 1 }, { name: 'process' });
-  m1 = pods.cluster.member('m1');
+  started = await startMembers({ members: 1 }, { name: 'process' });
+  m1 = started.cluster.member('m1');
 });
-afterAll(() => pods?.[Symbol.asyncDispose]());
+afterAll(() => started?.[Symbol.asyncDispose]());
 
 /** The state of the etcd container from the `docker` command. */
 const inspectEtcd = (format: string): Promise<string> =>
   docker(['inspect', '--format', `{{${format}}}`, m1.etcdContainer]);
 const statesSince = (since: number): string[] =>
-  pods.events.slice(since).flatMap((event) => (event.type === 'member.state' ? [event.state] : []));
+  started.events
+    .slice(since)
+    .flatMap((event) => (event.type === 'member.state' ? [event.state] : []));
 
 const gone = 'm1 has no etcd process and answers no request';
 const back = /^m1 runs \(PID \d+\) and listens on port 2380$/;
@@ -42,7 +44,7 @@ describe.each([
   ],
 ] as const)('%s', (_, make, code, states) => {
   test('stops etcd and restarts it', async () => {
-    const since = pods.events.length;
+    const since = started.events.length;
     const { proof, healed } = await injectAndHeal(make(), async () => {
       expect(await inspectEtcd('.State.Running')).toBe('false');
       expect(await inspectEtcd('.State.ExitCode')).toBe(code);
@@ -85,7 +87,7 @@ test('the manual commands inject and revert a wrong flag', async () => {
 });
 
 test('an action without effect records no state', async () => {
-  const since = pods.events.length;
+  const since = started.events.length;
   for (const action of ['start', 'kill', 'pause', 'resume', 'start'] as const) await m1[action]();
   await healthy(m1);
   expect(statesSince(since)).toEqual(['killed', 'starting', 'running']);
@@ -99,7 +101,7 @@ test('slow-start rejects a delay that is too long for the revert', () => {
 
 describe.each(['signal', 'freezer'] as const)('pause by %s', (means) => {
   test('freezes the process and resumes it', async () => {
-    const since = pods.events.length;
+    const since = started.events.length;
     const pid = Number(await inspectEtcd('.State.Pid'));
     const { proof } = await injectAndHeal(pause([m1], { means }), async () => {
       expect(await inspectEtcd('.State.Running')).toBe('true');
@@ -125,11 +127,11 @@ describe.each(['signal', 'freezer'] as const)('pause by %s', (means) => {
 });
 
 test('crash-loop kills and restarts etcd until it is reverted', async () => {
-  const since = pods.events.length;
+  const since = started.events.length;
   const { proof } = await injectAndHeal(crashLoop(m1, { every: '200ms' }));
   expect(proof).toEqual([expect.stringMatching(/^m1 crashed and restarted \d+ times?$/)]);
   expect(statesSince(since).filter((state) => state === 'killed').length).toBeGreaterThan(1);
-  const after = pods.events.length;
+  const after = started.events.length;
   await healthy(m1);
   expect(statesSince(after)).toEqual([]);
 });

@@ -10,15 +10,15 @@ import { memoryLimit } from '../../../src/faults/resources/memory-limit.ts';
 import { docker } from '../../fixtures/docker/docker.ts';
 import { lines } from '../../fixtures/lines.ts';
 import { injectAndHeal, prepareFault, runUndoScripts } from '../../fixtures/fault-phases.ts';
-import { type Pods, startPods } from '../../fixtures/docker/pods.ts';
+import { type TestMembers, startMembers } from '../../fixtures/docker/members.ts';
 
-let pods: Pods;
+let started: TestMembers;
 let m1: Member;
 beforeAll(async () => {
-  pods = await startPods({ members: 1 }, { name: 'resources' });
-  m1 = pods.cluster.member('m1');
+  started = await startMembers({ members: 1 }, { name: 'resources' });
+  m1 = started.cluster.member('m1');
 });
-afterAll(() => pods?.[Symbol.asyncDispose]());
+afterAll(() => started?.[Symbol.asyncDispose]());
 
 let puts = 0;
 const put = async (): Promise<string> => {
@@ -66,7 +66,7 @@ test('cpu-quota is not verified before the injection, and its undo script revert
 
 test('cpu-quota rejects a second quota, because each revert restores the previous value', async () => {
   {
-    await using _ = await pods.cluster.inject(cpuQuota(m1, { percent: 1 }));
+    await using _ = await started.cluster.inject(cpuQuota(m1, { percent: 1 }));
     await expect(prepareFault(cpuQuota(m1, { percent: 50 }))).rejects.toThrow(
       'm1 already has a cpu-quota: heal it first.',
     );

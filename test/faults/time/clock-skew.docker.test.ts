@@ -6,15 +6,15 @@ import { FaultNotVerified } from '../../../src/cluster/fault.ts';
 import { readProcess } from '../../../src/faults/process/etcd-process.ts';
 import { clockSkew } from '../../../src/faults/time/clock-skew.ts';
 import { injectAndHeal, prepareFault, runUndoScripts } from '../../fixtures/fault-phases.ts';
-import { type Pods, startPods } from '../../fixtures/docker/pods.ts';
+import { type TestMembers, startMembers } from '../../fixtures/docker/members.ts';
 
-let pods: Pods;
+let started: TestMembers;
 let m1: Member;
 beforeAll(async () => {
-  pods = await startPods({ members: 1 }, { name: 'clock' });
-  m1 = pods.cluster.member('m1');
+  started = await startMembers({ members: 1 }, { name: 'clock' });
+  m1 = started.cluster.member('m1');
 });
-afterAll(() => pods?.[Symbol.asyncDispose]());
+afterAll(() => started?.[Symbol.asyncDispose]());
 
 /** How far etcd's log is ahead of this machine, in whole minutes. A compaction makes etcd write a line. */
 async function aheadMinutes(): Promise<number> {
@@ -23,7 +23,7 @@ async function aheadMinutes(): Promise<number> {
   if (put.status !== 'ok' || put.result.kind !== 'put') throw new Error('no put');
   const request = { kind: 'compact', revision: put.result.revision } as const;
   await m1.client.perform(request, { deadlineMs: 3000 });
-  const log = (): string => readFileSync(join(pods.logFolder, 'm1.log'), 'utf8');
+  const log = (): string => readFileSync(join(started.logFolder, 'm1.log'), 'utf8');
   const line = `"revision":${put.result.revision}`;
   await expect.poll(log, { timeout: 30_000 }).toContain(line);
   const [last = '{}'] = log().split('\n').filter((each) => each.includes(line)); // oxfmt-ignore

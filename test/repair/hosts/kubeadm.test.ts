@@ -18,7 +18,7 @@ function hostIn(root: string) {
   for (const program of ['pgrep', 'ctr', 'systemctl'])
     writeFileSync(join(root, program), '#!/bin/sh\nexit 1\n', { mode: 0o755 });
   const env = { PATH: `${root}:${process.env['PATH']}` };
-  const runner = { kind: 'pod', host: 'cp', manifest, text: '', image: '' } as const;
+  const runner = { kind: 'static-pod', host: 'cp', manifest, text: '', image: '' } as const;
   const fault = serviceOf({ manifests: [manifest] } as unknown as HostEtcd);
   if (!fault) throw new Error('nothing runs this etcd');
   return {

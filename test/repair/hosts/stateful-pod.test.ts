@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Place } from '../../../src/cluster/external/identify-members.ts';
+import type { MemberLocation } from '../../../src/cluster/external/identify-members.ts';
 import { faultsInPod, healPod } from '../../../src/cluster/external/pods/heal-pod.ts';
 import { awaitStopped } from '../../../src/cluster/external/pods/lifecycle.ts';
 import { surveyPod } from '../../../src/cluster/external/pods/survey-pod.ts';
@@ -7,7 +7,7 @@ import { openHost } from '../../../src/repair/hosts/open-host.ts';
 import { runCommand } from '../../../src/repair/step.ts';
 import { startFakePods } from '../../fixtures/fake-pods.ts';
 
-const open = (place: Place) =>
+const open = (place: MemberLocation) =>
   openHost(place, {
     opened: new AsyncDisposableStack(),
     announce: (_title, work) => work(),

@@ -2,7 +2,7 @@ import { connectEngine } from '../../../docker/connect-engine.ts';
 import { type EtcdInvocation, urlsIn } from '../../../etcd/settings.ts';
 import { DrillError } from '../../../lib/errors.ts';
 import type { Session } from '../../session.ts';
-import type { Place } from '../identify-members.ts';
+import type { MemberLocation } from '../identify-members.ts';
 import { openHostShell } from '../ssh.ts';
 import { describeContainer } from './describe-container.ts';
 import { describePods } from './describe-pods.ts';
@@ -16,7 +16,7 @@ export class NotInstalled extends DrillError {}
 
 /** Describes the member at a place of a cluster file, whether or not it runs. Changes nothing. */
 export async function describeMember(
-  { host, container, pod, target }: Place,
+  { host, container, pod, target }: MemberLocation,
   shell?: Session,
 ): Promise<MemberDescription> {
   if (pod !== undefined) return describeStatefulPod(pod);
@@ -61,7 +61,7 @@ export function chooseMember(
       (runner.kind === 'unit' && [which, `${which}.service`].includes(runner.unit)),
   );
   const running = fits.filter(({ isRunning }) => isRunning);
-  const pods = fits.filter(({ runner }) => runner.kind === 'pod');
+  const pods = fits.filter(({ runner }) => runner.kind === 'static-pod');
   const [only, another] = running.length > 0 ? new Set([...running, ...pods]) : fits;
   if (only !== undefined && another === undefined) return only;
   if (found.length === 0)

@@ -87,7 +87,13 @@ async function describePod(
     ...settings,
     owner: `${runAsUser}:${runAsGroup}`,
     isRunning: processes.some(isSame),
-    runner: { kind: 'pod', host, manifest: file.replace(aside, ''), text, image: etcd.image },
+    runner: {
+      kind: 'static-pod',
+      host,
+      manifest: file.replace(aside, ''),
+      text,
+      image: etcd.image,
+    },
   };
 }
 

@@ -40,7 +40,7 @@ export interface Unit {
 }
 
 export interface StaticPod {
-  readonly kind: 'pod';
+  readonly kind: 'static-pod';
   readonly host: string;
   /** Where the kubelet reads its manifest, even while drill has moved that aside. */
   readonly manifest: string;

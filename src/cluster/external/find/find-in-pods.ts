@@ -1,7 +1,7 @@
 import type { Access } from '../../../etcd/client.ts';
 import { DrillError } from '../../../lib/errors.ts';
 import { placesOfPods } from '../cluster-file.ts';
-import type { Place } from '../identify-members.ts';
+import type { MemberLocation } from '../identify-members.ts';
 import { currentContext } from '../pods/api-server.ts';
 import { ask, ifStatus, type Namespace, pathIn, readStatefulSet } from '../pods/api.ts';
 import { findEtcdContainer } from '../pods/etcd-container.ts';
@@ -12,7 +12,7 @@ export async function findInPods(
   namespace: Namespace,
   pods: { readonly statefulSet: string } | { readonly label: string },
   given: Access,
-): Promise<Place[]> {
+): Promise<MemberLocation[]> {
   const where = { ...namespace, context: namespace.context ?? (await currentContext()) };
   const names = await ('label' in pods
     ? podsWithLabel(where, pods.label)

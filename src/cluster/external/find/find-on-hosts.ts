@@ -2,7 +2,7 @@ import { readTls } from '../cluster-file.ts';
 import { chooseMember, describeHostMembers } from '../describe/describe-member.ts';
 import { chooseEtcd, clientFilesOf, clientUrlsOf, findHostEtcds } from '../host-etcd.ts';
 import type { HostEtcd } from '../host-process.ts';
-import type { Place } from '../identify-members.ts';
+import type { MemberLocation } from '../identify-members.ts';
 import { addressOfHost, hostPattern, openHostShell } from '../ssh.ts';
 import type { Session } from '../../session.ts';
 import type { EtcdTarget } from '../../../etcd/client.ts';
@@ -32,7 +32,7 @@ export async function findOnHosts(hosts: readonly string[], given: GivenAccess):
   const tls = own ?? (isSecured ? { host: first.host, ...first.files } : undefined);
   const access = tls && !own ? await readTls(tls) : undefined;
   const places = await Promise.all(
-    found.map(async ({ host, urls }): Promise<Place> => {
+    found.map(async ({ host, urls }): Promise<MemberLocation> => {
       const targets = urls
         .flatMap(given.targetsAt)
         .map((target) => ({ ...target, ...(access && target.tls && { tls: access }) }));

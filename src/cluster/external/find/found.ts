@@ -1,10 +1,10 @@
 import type { EtcdTarget } from '../../../etcd/client.ts';
 import type { ClusterFile } from '../cluster-file.ts';
-import type { Place } from '../identify-members.ts';
+import type { MemberLocation } from '../identify-members.ts';
 
 /** Where the members are, and their certificates. */
 export interface Found {
-  readonly places: readonly Place[];
+  readonly places: readonly MemberLocation[];
   readonly tls?: ClusterFile['tls'];
   /** In pods: the user that was named. Without one, their Secrets tell. */
   readonly user?: string | undefined;

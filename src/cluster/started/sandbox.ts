@@ -14,7 +14,7 @@ import type { FaultTarget } from '../fault.ts';
 import type { ToolsOpener } from '../member.ts';
 
 /** Everything of a member except etcd: the sidecar with its address and port, its lease, and the disks. */
-export interface Pod extends AsyncDisposable {
+export interface Sandbox extends AsyncDisposable {
   readonly name: string;
   readonly address: string;
   /** `https://address:2380` */
@@ -36,7 +36,7 @@ export interface Pod extends AsyncDisposable {
   readonly rejoin?: () => Promise<void>;
 }
 
-export interface PodContext {
+export interface SandboxContext {
   readonly engine: Engine;
   readonly identity: RunIdentity;
   readonly toolbox: string;
@@ -49,11 +49,11 @@ export interface PodContext {
   readonly onLost: (member: string, error: unknown) => void;
 }
 
-export async function createPod(
+export async function createSandbox(
   name: string,
   spec: ClusterSpec,
-  context: PodContext,
-): Promise<Pod> {
+  context: SandboxContext,
+): Promise<Sandbox> {
   const { engine, identity, toolbox, helper, tools, log, onLost } = context;
   const disk = async (use: 'data' | 'wal', sizeBytes: number) =>
     createDisk({ ...context, helper: await helper }, name, use, { sizeBytes, mapper, cloneable });
