@@ -6,7 +6,11 @@ import { backupLine } from '../../../src/cli/backup/backup-lines.ts';
 import { verifiedLines } from '../../../src/cli/backup/verify.ts';
 import { exitCode } from '../../../src/lib/errors.ts';
 import { openClient } from '../../../src/etcd/client.ts';
-import { SnapshotResponseSchema, StatusResponseSchema } from '../../../src/etcd/proto/etcd_pb.js';
+import {
+  RangeResponseSchema,
+  SnapshotResponseSchema,
+  StatusResponseSchema,
+} from '../../../src/etcd/proto/etcd_pb.js';
 import { openSnapshot } from '../../../src/backup/snapshot/open-snapshot.ts';
 import { answer, startFakeEtcd } from '../../fixtures/fake-etcd.ts';
 import { goldenSnapshot, temporaryFolder } from '../../fixtures/snapshots.ts';
@@ -60,6 +64,27 @@ test('a backup needs no other answers, and its manifest and verification list th
   expect(verifiedLines({ summary }).join('\n')).toContain(told);
   const { alarms: _, ...older } = manifest;
   expect(verifiedLines({ summary, manifest: older }).join('\n')).toContain(told);
+});
+
+test('the member counts its keys once, and the manifest has those that the file lacks', async () => {
+  using folder = temporaryFolder();
+  const header = { clusterId: 0xaan, memberId: 0x8e9e05c52164694dn, revision: 10n };
+  let counts = 0;
+  await using etcd = await startFakeEtcd((method) => {
+    if (method === 'Snapshot') return answer(SnapshotResponseSchema, { header, blob: bytes });
+    if (method === 'Status')
+      return answer(StatusResponseSchema, { header, version: '3.5.35', leader: 1n });
+    if (method !== 'Range') return { code: 14, details: 'etcdserver: server stopped' };
+    counts += 1;
+    return answer(RangeResponseSchema, { header, count: 1000n });
+  });
+  await using source = openClient({ member: 'm1', address: etcd.address });
+  const request = { source, known, folder: folder.path, now };
+  await takeBackup(request);
+  const withoutCounting = counts;
+  const { manifest } = await takeBackup({ ...request, cluster: 'it is a proxy' });
+  expect(manifest.lostKeys).toBe(1000 - manifest.keys);
+  expect(counts).toBe(2 * withoutCounting + 1);
 });
 
 test('rejects a member of another cluster', async () => {
