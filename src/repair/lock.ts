@@ -121,18 +121,18 @@ const renewed = (lock: RepairLock, host: Host, take: Command): Command => ({
 function keepAlive({ file, held }: RepairLock, host: Host): void {
   let beats = new PassThrough();
   const timer = setInterval(() => beats.write('alive\n'), renewMs);
-  let isReleased = false;
+  const released = new AbortController();
   const connect = async (): Promise<void> => {
-    if (isReleased) return;
     beats = new PassThrough();
     await runCommand(renewing(file, host, beats));
-    if (!isReleased) throw new Error('The connection has ended');
+    if (!released.signal.aborted) throw new Error('The connection has ended');
   };
-  // Without one, each command renews the lock, and fails if another repair has taken it meanwhile.
-  const ended = Promise.allSettled([pRetry(connect, { retries: 5, factor: 1 })]);
+  const untilReleased = { retries: Infinity, maxTimeout: 8000, signal: released.signal };
+  // Meanwhile each command renews the lock, and fails if another repair has taken it.
+  const ended = Promise.allSettled([pRetry(connect, untilReleased)]);
   held.defer(async () => {
     clearInterval(timer);
-    isReleased = true;
+    released.abort();
     beats.end('release\n');
     await pTimeout(ended, { milliseconds: releasesWithinMs, message: false });
   });

@@ -62,7 +62,8 @@ async function perform(
   show: (progress: string) => void,
 ): Promise<StepResult> {
   try {
-    await runOnHosts(step.commands ?? [], signal, show);
+    const ends = AbortSignal.any([signal, ...(step.signal ? [step.signal] : [])]);
+    await runOnHosts(step.commands ?? [], ends, show);
     return (await step.client?.perform(signal, show)) ?? {};
   } catch (error) {
     if (!signal.aborted) await step.ifFailed?.();
@@ -84,7 +85,8 @@ async function runOnHosts(
     for (const each of commands) {
       signal.throwIfAborted();
       showHost(each.doing);
-      await runCommand(each, (share) => showHost(`${each.doing} ${Math.floor(100 * share)}%`));
+      const onRead = (share: number): void => showHost(`${each.doing} ${Math.floor(100 * share)}%`);
+      await runCommand(each, { onRead, signal });
     }
     showHost();
   };

@@ -1,5 +1,5 @@
 import type { ChildProcess } from 'node:child_process';
-import { once } from 'node:events';
+import { addAbortListener, once } from 'node:events';
 import { closeSync, fstatSync, openSync, readFileSync } from 'node:fs';
 import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
@@ -18,6 +18,8 @@ export interface Limits {
   readonly withinMs: number;
   /** Gets the share of a backup that the script has read, from 0 to 1. */
   readonly onRead?: (share: number) => void;
+  /** Ends a script that reads a backup. Others run to their end. */
+  readonly signal?: AbortSignal;
 }
 
 /** Runs a program to its end. It reads a backup itself, so the copy neither waits for drill's thread nor slows it down. */
@@ -25,11 +27,11 @@ export async function runChild(
   name: string,
   start: (stdin: number | 'pipe') => ChildProcess,
   input: Input,
-  { withinMs, onRead }: Limits,
+  { withinMs, ...watching }: Limits,
 ): Promise<CommandResult> {
   using running = new DisposableStack();
   const child =
-    input instanceof Readable ? start('pipe') : startOnFile(start, input, running, onRead);
+    input instanceof Readable ? start('pipe') : startOnFile(start, input, running, watching);
   running.defer(() => child.kill());
   const { stdin, stdout, stderr } = child;
   if (!stdout || !stderr) throw new Error('The child has no pipes');
@@ -60,7 +62,7 @@ function startOnFile(
   start: (stdin: number) => ChildProcess,
   backup: SnapshotSource,
   running: DisposableStack,
-  onRead: Limits['onRead'],
+  { onRead, signal }: Omit<Limits, 'withinMs'>,
 ): ChildProcess {
   const open = () => openSync(contentPath(backup), 'r');
   const file = running.adopt(
@@ -72,6 +74,7 @@ function startOnFile(
   const end = (): void => void child.kill();
   process.once('exit', end);
   running.defer(() => process.off('exit', end));
+  if (signal) running.use(addAbortListener(signal, end));
   if (onRead && process.platform === 'linux')
     running.adopt(
       setInterval(() => onRead(shareRead(file)), 500),

@@ -5,6 +5,7 @@ import { runOnHost } from '../cluster/external/ssh.ts';
 import type { CommandResult, Session } from '../cluster/session.ts';
 import { quoted } from '../lib/advice.ts';
 import { DrillError } from '../lib/errors.ts';
+import { reasonIn } from './reason-in.ts';
 import { cannotStart, type Input, type Limits, runChild } from './run-child.ts';
 
 /** A way to run scripts somewhere: by SSH, in a container, or on this machine. */
@@ -102,8 +103,8 @@ function withHereDocument(start: string, script: string): string {
 /** Throws a `DrillError` with what a command said, if it failed. */
 export function outputOf(name: string, { code, stdout, stderr }: CommandResult): string {
   if (code === 0) return stdout;
-  const lines = (stderr.trim() || stdout.trim()).split('\n');
-  // etcd's tools print their log before the error, and sometimes a stack after it.
-  const said = lines.find((line) => /^(?:Error|panic): /.test(line)) ?? lines.slice(-3).join(' ');
-  throw new DrillError(`${name}: ${said || `a command ended with exit code ${code}.`}`);
+  const said = stderr.trim() || stdout.trim();
+  throw new DrillError(
+    `${name}: ${said ? reasonIn(said, 3) : `a command ended with exit code ${code}.`}`,
+  );
 }

@@ -20,6 +20,8 @@ export interface Step {
   readonly client?: ClientPart;
   /** The cluster is down during this step. */
   readonly isOutage?: boolean;
+  /** Ends its commands early, which is an error. */
+  readonly signal?: AbortSignal;
   /** Cleans up after an error in this step, and may throw one that says more. */
   ifFailed?(): Promise<void>;
   /** For the readers of a script. */
@@ -64,5 +66,5 @@ export const command = (
 /** Returns the output. Throws a `DrillError` with what the command said. */
 export const runCommand = (
   { shell, ...rest }: Command,
-  onRead?: Limits['onRead'],
-): Promise<string> => shell.run({ withinMs: 60_000, ...rest, ...(onRead && { onRead }) });
+  watching: Omit<Limits, 'withinMs'> = {},
+): Promise<string> => shell.run({ withinMs: 60_000, ...rest, ...watching });

@@ -1,4 +1,5 @@
 import { setTimeout } from 'node:timers/promises';
+import { allSettled } from '../../lib/all-settled.ts';
 import { DrillError, exitCode } from '../../lib/errors.ts';
 import { EtcdError, isFutureRevision } from '../../etcd/error.ts';
 import { openAdmin } from '../../etcd/admin.ts';
@@ -61,8 +62,10 @@ async function comparable(
   const [client, ...others] = clients;
   let untilMs: number | undefined;
   for (;;) {
-    const first = await hashOf(client, revision);
-    const rest = await Promise.all(others.map((each) => hashOf(each, revision)));
+    const [first, rest] = await allSettled([
+      hashOf(client, revision),
+      allSettled(others.map((each) => hashOf(each, revision))),
+    ]);
     if (compareHashes([first, ...rest]) !== 'unknown') return [first, ...rest];
     // From the first answers on: hashing a large database takes longer than that.
     untilMs ??= performance.now() + compactedAlikeWithinMs;

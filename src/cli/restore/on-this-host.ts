@@ -17,6 +17,7 @@ import { openBackup } from '../../backup/take/open-backup.ts';
 import type { Announce } from '../../docker/engine.ts';
 import { printSteps } from '../../docker/setup/print-steps.ts';
 import { ownerOf, refuseOccupied } from '../../repair/restore/local-folders.ts';
+import { DrillError } from '../../lib/errors.ts';
 import { restoreLocal } from '../../repair/restore/restore-local.ts';
 import { readEndpoints } from '../access.ts';
 import { interruptSignal } from '../interrupt.ts';
@@ -29,6 +30,10 @@ import { print } from '../screen.ts';
 
 /** `restore --member`: restores the members of this host, or prints the plan with the command for each host. */
 export async function restoreOnThisHost(flags: RestoreFlags): Promise<void> {
+  if (flags.yes && process.platform !== 'linux')
+    throw new DrillError(
+      `\`restore --member\` needs Linux, but this machine runs ${process.platform}. Run it on the host of the member.`,
+    );
   const members = readMembers(flags.member, flags['wal-dir']);
   const token = readToken(flags.token, { yes: flags.yes, members });
   const bump = readBump(flags, members);

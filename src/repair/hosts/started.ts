@@ -3,8 +3,10 @@ import type { Member } from '../../cluster/member.ts';
 import type { Session } from '../../cluster/session.ts';
 import { restoreTool } from '../../etcd/restore-tool.ts';
 import { DrillError } from '../../lib/errors.ts';
+import { reasonIn } from '../reason-in.ts';
 import { outputOf } from '../shell.ts';
 import { type NearHost, withoutShell } from './data-host.ts';
+import { toolWithinMs } from './host.ts';
 
 /** The restore tool rejected the snapshot. */
 export class SnapshotRefused extends DrillError {}
@@ -12,7 +14,6 @@ export class SnapshotRefused extends DrillError {}
 const fileName = 'drill-snapshot.db';
 /** Higher exit codes are 128 plus the signal that killed the program. */
 const killed = 128;
-const toolWithinMs = 10 * 60_000;
 
 /** A member that drill started, for as long as the shell with its `files` is open. */
 export function startedHost(member: Member, files: Session, backup: SnapshotSource): NearHost {
@@ -52,12 +53,4 @@ async function runTool(
   throw new SnapshotRefused(
     `${tool} refused ${backup.path} for ${name} (exit code ${status}): ${reasonIn(output)}. Restore another snapshot.`,
   );
-}
-
-/** The error of the tool, without its log lines and its stack. Exported for its test. */
-export function reasonIn(output: string): string {
-  const lines = output.trim().split('\n');
-  const error =
-    lines.find((line) => /^(?:Error|panic|fatal error): /.test(line)) ?? lines.at(-1) ?? '';
-  return error.replace(/^Error: /, '').trim() || 'it printed nothing';
 }

@@ -5,6 +5,7 @@ import { tarOf } from '../../cluster/started/run-tool.ts';
 import { runOnce } from '../../docker/run-once.ts';
 import { runProgram } from '../../docker/setup/run-program.ts';
 import { DrillError } from '../../lib/errors.ts';
+import { reasonIn } from '../reason-in.ts';
 import { programShell } from '../shell.ts';
 import { type NearHost, withoutShell } from './data-host.ts';
 import { toolWithinMs } from './host.ts';
@@ -85,6 +86,6 @@ async function runInImage(
   });
   if (status === 0) return output;
   throw new DrillError(
-    `\`${command.slice(0, 3).join(' ')}\` of etcd ${tool.version} failed for ${name} (status ${status}): ${output.trim().split('\n').at(-1) ?? ''}. Nothing was put in place.`,
+    `\`${command.slice(0, 3).join(' ')}\` of etcd ${tool.version} failed for ${name} (status ${status}): ${reasonIn(output)}. Nothing was put in place.`,
   );
 }

@@ -4,7 +4,6 @@ import { openAdmin } from '../../etcd/admin.ts';
 import { type EtcdClient, openClient } from '../../etcd/client.ts';
 import { EtcdError } from '../../etcd/error.ts';
 import { advice, quoted } from '../../lib/advice.ts';
-import { allSettled } from '../../lib/all-settled.ts';
 import { durationText } from '../../lib/duration.ts';
 import { DrillError, exitCode } from '../../lib/errors.ts';
 import { amount, count } from '../../lib/format.ts';
@@ -24,7 +23,7 @@ const check = {
 
 /**
  * Compares the restored members with the backup. If that is not possible, the restore goes on, but does not pass. A
- * control plane starts only on data that is known to be right, for which a hash is enough.
+ * control plane does not start on data that is seen to be wrong, for which a hash is enough.
  */
 export function compareSteps(
   members: readonly Site[],
@@ -69,19 +68,20 @@ async function compareHashes(members: readonly Site[], restore: Restore): Promis
   await using opened = new AsyncDisposableStack();
   const clients = await openClients(members, restore, opened);
   try {
-    const [keys] = await allSettled([
-      openAdmin(clients[0]).countKeys(plan.revision),
-      sameHash(clients, await newestOf(clients)),
-    ]);
-    if (keys === summary.keys) return { detail: `${amount(keys, 'key')}, with the same hash` };
-    const message = `${clients[0].target.member} has ${amount(keys, 'key')}, but the backup has ${count(summary.keys)}.`;
-    return { verdict: verdictOf(new DrillError(message, exitCode.violated)) };
+    const keys = await openAdmin(clients[0]).countKeys(plan.revision);
+    if (keys !== summary.keys)
+      throw new DrillError(
+        `${clients[0].target.member} has ${amount(keys, 'key')}, but the backup has ${count(summary.keys)}.`,
+        exitCode.violated,
+      );
+    await sameHash(clients, await newestOf(clients));
+    return { detail: `${amount(keys, 'key')}, with the same hash` };
   } catch (error) {
     if (error instanceof DrillError && error.code === exitCode.violated)
       return { verdict: verdictOf(error) };
     if (!(error instanceof DrillError || error instanceof EtcdError)) throw error;
-    // The full comparison gives the verdict.
-    return { detail: 'not possible', warnings: [error.message] };
+    const next = 'The control plane starts anyway, and the comparison of every key follows.';
+    return { detail: 'not possible', warnings: [`${error.message}\n${next}`] };
   }
 }
 

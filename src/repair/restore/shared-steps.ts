@@ -139,7 +139,9 @@ export function stopSteps(sites: readonly Site[], lock: RepairLock): Step[] {
     {
       id: 'stop-control-plane',
       title: `Stop the control plane on ${nameList(planes)}`,
-      commands: planes.map(({ host }) => [host.controlPlane?.stop ?? []].flat()),
+      commands: planes.map(({ host }) =>
+        [underLock(lock, host, []), host.controlPlane?.stop ?? []].flat(),
+      ),
     },
     {
       id: 'stop',

@@ -23,10 +23,13 @@ export function stageSteps(sites: readonly Site[], restore: Restore): Step[] {
       throw new CannotGoOn(error.message, error.code, error);
     });
   };
+  const rejected = new AbortController();
+  verification.catch((error: unknown) => rejected.abort(error));
   const prepare = {
     id: 'stage',
     title: `Restore beside the old data of ${nameList(sites)}`,
     commands: stagings.map((each) => each.prepare),
+    signal: rejected.signal,
     ifFailed,
   };
   const verify = {

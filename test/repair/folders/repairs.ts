@@ -29,6 +29,8 @@ export interface Flags {
   readonly breakLock?: boolean;
   readonly id?: string | undefined;
   readonly backup?: string;
+  /** Of the backup. By default, it has passed before the plan. */
+  readonly verification?: Promise<never>;
 }
 
 const access = { file: 'prod.yaml', program: 'drill', saveTo: 'backups/before-restore' };
@@ -40,7 +42,10 @@ const members = names.map((name) => ({
   isLearner: false,
 }));
 
-export async function restore(hosts: Hosts, flags: Flags = {}): Promise<Repair> {
+export async function restore(
+  hosts: Hosts,
+  flags: Flags = {},
+): Promise<Repair & { readonly steps: Step[] }> {
   const [survey, backup] = [await surveyOf(hosts), backupOf(hosts, flags.backup ?? 'a')];
   const plan = planRestore(backup, survey, ['3.6.0'], {
     bump: undefined,
@@ -50,9 +55,12 @@ export async function restore(hosts: Hosts, flags: Flags = {}): Promise<Repair> 
     waysOut: ({ id }, canGoOn) => [`go on: ${canGoOn}`, `--undo --id ${id}`, '--abandon'],
   });
   const lock = newLock('restore', flags.breakLock ?? false, shared.held);
-  const verified = { verification: Promise.resolve({ backup }), isVerified: true };
+  const verified = {
+    verification: flags.verification ?? Promise.resolve({ backup }),
+    isVerified: !flags.verification,
+  };
   const steps = restoreSteps({ plan, backup, ...verified, survey, version: '3.6.0', access, lock });
-  return { id: plan.id, commands: commandsOf(steps) };
+  return { id: plan.id, steps, commands: commandsOf(steps) };
 }
 
 /** Without commands if there is nothing to undo, or if that needs an id. */

@@ -1,5 +1,8 @@
 import { expect, test } from 'vitest';
 import { oldDataLines } from '../../../src/cli/restore/old-data-lines.ts';
+import { DrillError } from '../../../src/lib/errors.ts';
+import { performSteps } from '../../../src/repair/perform.ts';
+import { CannotGoOn } from '../../../src/repair/step.ts';
 import { plansIn } from '../../../src/repair/restore/progress.ts';
 import { copyOf, find, names, newHosts, remove, useHosts, start, writeData } from './hosts.ts';
 import { everywhere, perform, performAll, restoredBy, serving } from './perform.ts';
@@ -198,3 +201,28 @@ test('the result names the old data and its logs, and the command that rescues l
     `  drill rescue m1/${old} m2/${old} m3/${old} --wal-dir m2/${old}=m2/log --to rescued`,
   );
 });
+
+test.for(['stage', 'verify'])(
+  'a backup that is found damaged in the step %s leaves nothing, and stops nothing',
+  async (moment) => {
+    const hosts = newHosts();
+    const before = find(hosts, '*/{*,*/*}');
+    const { promise: verification, reject } = Promise.withResolvers<never>();
+    const { steps } = await restore(hosts, { verification });
+    const started: string[] = [];
+    const performing = performSteps(steps, {
+      recorder: { nowMs: () => 0, write: () => undefined },
+      signal: new AbortController().signal,
+      onStart({ id }) {
+        started.push(id);
+        if (id === moment) reject(new DrillError('It is damaged.'));
+      },
+      onProgress: () => undefined,
+      onEnd: () => undefined,
+    });
+    await expect(performing).rejects.toBeInstanceOf(CannotGoOn);
+    expect(started.at(-1)).toBe(moment);
+    expect(find(hosts, '*/{*,*/*}').filter((path) => !path.includes('drill-lock'))).toEqual(before);
+    expect(serving(hosts)).toEqual(everywhere('old'));
+  },
+);

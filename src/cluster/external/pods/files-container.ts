@@ -19,7 +19,13 @@ const started = new Map<string, Promise<string>>();
 /** The name of a container with a shell and the volumes of etcd. It runs whether or not etcd does, until drill ends. */
 export function filesContainer(etcd: EtcdPod): Promise<string> {
   const key = pathOf(etcd.where);
-  const container = started.get(key) ?? startAndKeep(etcd, () => started.delete(key));
+  const forget = (): void => void started.delete(key);
+  const container =
+    started.get(key) ??
+    startAndKeep(etcd, forget).catch((error: unknown) => {
+      forget(); // the pod may be on its way back
+      throw error;
+    });
   started.set(key, container);
   return container;
 }

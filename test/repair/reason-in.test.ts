@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { reasonIn } from '../../src/repair/hosts/started.ts';
+import { reasonIn } from '../../src/repair/reason-in.ts';
 
 test.for([
   ['restoring snapshot\nError: expected sha256\n', 'expected sha256'],
