@@ -103,7 +103,7 @@ describe('connects to an engine', () => {
       const engine = await connectEngine({ env: { DOCKER_HOST: 'ssh://ops@127.0.0.1' } });
       expect(engine.version).toBe(here.version);
       expect(readFileSync(join(folder, 'arguments'), 'utf8')).toBe(
-        '-T -o BatchMode=yes -o ConnectTimeout=10 -- ssh://ops@127.0.0.1 docker system dial-stdio',
+        '-T -o BatchMode=yes -o ConnectTimeout=10 -o ServerAliveInterval=10 -- ssh://ops@127.0.0.1 docker system dial-stdio',
       );
       expect(await echo(engine, 'over ssh')).toBe('over ssh');
     } finally {
