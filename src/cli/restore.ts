@@ -19,7 +19,7 @@ export default command({
     0: 'The plan or the script was printed, or the backup restored',
     1: 'The backup does not match its manifest, or the cluster does not serve it',
     2: 'The cluster was restored, but could not be compared with the backup',
-    3: 'The restore was refused or failed',
+    3: 'The backup is damaged, or the restore was refused or failed',
   },
   run: async (flags) => {
     refuseConflicts(flags);

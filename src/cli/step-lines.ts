@@ -22,16 +22,18 @@ export function startLine(lines: Screen, title: string): StepLine {
     const seconds = Math.round((performance.now() - startMs) / 1000);
     const state = `${progress && `: ${progress}`}${seconds > 0 ? ` (${seconds} s)` : ''}`;
     if (!lines.isTTY) return print(`… ${title}${state}`);
-    const room = Math.max(0, (lines.columns ?? 80) - state.length - 5);
-    lines.write(`\r\u001B[K  … ${visible(title).slice(0, room)}${state}`);
+    // A terminal without a size has 0 columns.
+    const room = Math.max(1, (lines.columns || 80) - state.length - 5);
+    const name = visible(title);
+    lines.write(`\r\u001B[K  … ${name.length > room ? `${name.slice(0, room - 1)}…` : name}${state}`);
   };
   if (lines.isTTY) tick();
   const timer = setInterval(tick, lines.isTTY ? 500 : 10_000).unref();
   return {
     show: (text) => void (progress = text),
-    end({ verdict, detail = verdict?.summary, warnings = [] }, tookMs) {
+    end({ verdict, detail = verdict?.summary, warnings = [], isSkipped }, tookMs) {
       clearInterval(timer);
-      const mark = marks[verdict?.status ?? 'held'];
+      const mark = marks[verdict?.status ?? (isSkipped ? 'not-exercised' : 'held')];
       print(`${mark} ${title}${detail ? `: ${detail}` : ''} (${formatDuration(tookMs)})`);
       for (const line of warnings.flatMap((each) => `WARNING: ${each}`.split('\n')))
         print(`  ${line}`);

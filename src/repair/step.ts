@@ -50,6 +50,8 @@ export interface StepResult {
   /** Follows the title of the step on the screen. */
   readonly detail?: string;
   readonly warnings?: readonly string[];
+  /** It could not be done, and the repair goes on without it. */
+  readonly isSkipped?: boolean;
   /** A repair stops at one that is violated. */
   readonly verdict?: Verdict;
 }

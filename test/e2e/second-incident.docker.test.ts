@@ -73,7 +73,7 @@ test('a killed restore goes on, although its staged data was deleted', async () 
     /goes on.*beside the old data of etcd1 .*1 of 1 key match on every member/s,
   );
   expect(output).toMatch(
-    /during\s+this\s+restore,\s+are\s+only\s+there.*rescue etcd1\/member\.before-/s,
+    /during\s+this\s+restore\s+are\s+only\s+there.*docker cp.*rescue etcd1\/member\.before-/s,
   );
   await expectKeys('saved');
   expect(await exits(3, ...restore, '--undo')).toContain('--undo --id');

@@ -43,7 +43,7 @@ export function readFolder(source: Source, signal?: AbortSignal): Promise<Folder
   return explained(
     read,
     (reason) =>
-      `Cannot read the files of ${name}: ${reason}. Name a data folder of etcd that this user may read. Copy a failing disk first, with \`ddrescue\`.`,
+      `Cannot read the files of ${name}: ${reason}. Name a data folder of etcd on this machine that this user may read. If its disk is failing, first copy that with \`ddrescue\`.`,
   );
 }
 

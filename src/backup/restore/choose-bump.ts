@@ -16,7 +16,9 @@ export function chooseBump(summary: PeekedSnapshot, nowMs = Date.now(), seen = 0
   const byClock = Math.max(seconds * revisionsPerSecond, usualBump);
   // Only a wrong clock or a bump by hand puts a backup ahead.
   const ahead = summary.revision < byClock ? 0 : summary.revision;
-  const start = Math.max(byClock + roundedUp(ahead), roundedUp(seen) + usualBump);
+  // A cluster that follows the clock must not get far ahead of it, because a later restore may know only the clock.
+  const margin = seen < byClock + usualBump ? 100 * revisionsPerSecond : usualBump;
+  const start = Math.max(byClock + roundedUp(ahead), roundedUp(seen) + margin);
   const newestRecord = restoredRevision(summary, start) - start;
   return start - newestRecord;
 }

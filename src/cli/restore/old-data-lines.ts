@@ -23,7 +23,20 @@ export function oldDataLines({ plan, survey }: Pick<Planned, 'plan' | 'survey'>)
       ({ name, host: { member } }) =>
         `The old log of ${name} is in ${member.logFolder}.${old}, or in ${member.logFolder}/${old} if a disk is mounted there.`,
     ),
-    'Writes after the last backup, including those during this restore, are only there. To save them, copy these folders to this machine, and run:',
+    'Writes during this restore are only there, and so are all since the backup unless a step above has saved them. To get them back, copy these folders to this machine, rescue them, and pass the result to `drill recover --from`:',
+    ...sites.flatMap((site) => copyCommand(site, `member.${old}`)),
     `  ${program()} rescue ${words.map(quoted).join(' ')} --to rescued`,
   ];
+}
+
+/** A pod has no shell or `tar` of its own to copy with. */
+function copyCommand({ name, host: { member } }: Site, folder: string): string[] {
+  const { runner, dataFolder } = member;
+  const to = quoted(name);
+  if (runner.kind === 'stateful-pod') return [];
+  const copy =
+    runner.kind === 'container'
+      ? `docker cp ${quoted(`${runner.container}:${dataFolder}/${folder}`)} ${to}/`
+      : `ssh ${quoted(runner.host)} ${quoted(`sudo tar -C ${quoted(dataFolder)} -c ${folder}`)} | tar -x -C ${to}`;
+  return [`  mkdir -p -m 700 ${to} && ${copy}`];
 }

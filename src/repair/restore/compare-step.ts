@@ -81,7 +81,7 @@ async function compareHashes(members: readonly Site[], restore: Restore): Promis
       return { verdict: verdictOf(error) };
     if (!(error instanceof DrillError || error instanceof EtcdError)) throw error;
     const next = 'The control plane starts anyway, and the comparison of every key follows.';
-    return { detail: 'not possible', warnings: [`${error.message}\n${next}`] };
+    return { isSkipped: true, detail: 'not possible', warnings: [`${error.message}\n${next}`] };
   }
 }
 

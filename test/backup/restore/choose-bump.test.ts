@@ -21,3 +21,11 @@ test.each([
   expect(startOf(revision, time)).toBe(start);
   expect([isChosenStart(start), isChosenStart(revision)]).toEqual([true, false]);
 });
+
+test('a second restore stays near the clock, so that a third starts higher without knowing of it', () => {
+  const backup = { ...summary, revision: 500 };
+  const first = startOf(500, '2027-01-01T00:00:00Z');
+  const second = 500 + chooseBump(backup, Date.parse('2027-01-01T00:00:30Z'), first + 20);
+  expect(second).toBe(first + 10_100_000);
+  expect(startOf(500, '2027-01-01T00:02:00Z')).toBeGreaterThan(second);
+});
