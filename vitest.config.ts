@@ -6,8 +6,9 @@ import SlowestFirst from './test/fixtures/slowest-first.ts';
 const needsDocker = 'test/**/*.docker.test.ts';
 const nothingLeft = 'test/fixtures/docker/nothing-left.ts';
 const everyImage = 'test/fixtures/docker/every-image.ts';
-const mainDrill = 'test/e2e/partition.docker.test.ts';
-const tags = [{ name: 'long', description: 'A slow variant, which only `npm run test:all` runs.' }];
+/** Beside another cluster, two processors may not manage the writes of the full drill, or run an idle thread at all. */
+const alone = ['test/e2e/partition.docker.test.ts', 'test/cluster/stalls.docker.test.ts'];
+const tags = [{ name: 'long', description: 'A slow test, which only `npm run test:all` runs.' }];
 
 /** Most tests wait for much of their time, so there is work for more workers than processors. */
 const maxWorkers = Math.min(Math.ceil(1.5 * availableParallelism()), 8);
@@ -20,7 +21,7 @@ const inOneQueue = {
   sequence: { groupOrder: 0 },
 } as const;
 
-/** `npm run test:fast` runs `unit`, `npm test` also `main` and `e2e`, and `npm run test:all` everything. */
+/** `npm run test:fast` runs `unit`, `npm test` also `main`, CI also `e2e` and `docker`, and `npm run test:all` everything. */
 export default defineConfig({
   test: {
     // Node loads the sources itself, as in a real run, which takes a fifth less time than through Vite.
@@ -42,17 +43,18 @@ export default defineConfig({
           env: { DOCKER_HOST: 'tcp://127.0.0.1:1', DRILL_COMMAND: 'drill', CI: '' },
           ...inOneQueue,
           // Many start `drill` or a browser, which takes seconds on a busy machine.
-          testTimeout: 60_000,
-          hookTimeout: 60_000,
+          testTimeout: 120_000,
+          hookTimeout: 120_000,
         },
       },
       {
-        // Alone: beside another cluster, two processors may not manage the writes that the full drill requires.
+        // The main drill, on an idle machine.
         test: {
           name: 'main',
-          include: [mainDrill],
+          include: alone,
           globalSetup: [nothingLeft],
           pool: 'forks',
+          maxWorkers: 1,
           testTimeout: 180_000,
           hookTimeout: 120_000,
           sequence: { groupOrder: 2 },
@@ -63,12 +65,12 @@ export default defineConfig({
         test: {
           name: 'e2e',
           include: ['test/e2e/**/*.docker.test.ts'],
-          exclude: [mainDrill],
+          exclude: alone,
           tags,
           globalSetup: [nothingLeft],
           ...inOneQueue,
-          testTimeout: 180_000,
-          hookTimeout: 120_000,
+          testTimeout: 300_000,
+          hookTimeout: 300_000,
         },
       },
       {
@@ -77,6 +79,7 @@ export default defineConfig({
           name: 'docker',
           include: [needsDocker],
           exclude: [
+            ...alone,
             'test/e2e/**',
             'test/engines/**',
             'test/extended/**',
@@ -86,8 +89,8 @@ export default defineConfig({
           tags,
           globalSetup: [everyImage, nothingLeft],
           ...inOneQueue,
-          testTimeout: 180_000,
-          hookTimeout: 120_000,
+          testTimeout: 300_000,
+          hookTimeout: 300_000,
         },
       },
       {

@@ -6,7 +6,7 @@ const [table = ''] = /^\| Folder of `src`.*?\n\n/ms.exec(read('CONTRIBUTING.md')
 const folders = readdirSync('src').filter((name) => name !== 'index.ts');
 const isLong = (path: string): boolean =>
   /^test\/(extended|engines|kubernetes|table)\//.test(path) ||
-  read(path).includes("tags: ['long']");
+  /tags: \['long'\]|@module-tag long/.test(read(path));
 const longTests = globSync('test/**/*.docker.test.ts').filter(isLong);
 
 test('the table of long tests has every folder of src and every long test, and nothing else', () => {

@@ -25,7 +25,9 @@ export function startLine(lines: Screen, title: string): StepLine {
     // A terminal without a size has 0 columns.
     const room = Math.max(1, (lines.columns || 80) - state.length - 5);
     const name = visible(title);
-    lines.write(`\r\u001B[K  … ${name.length > room ? `${name.slice(0, room - 1)}…` : name}${state}`);
+    lines.write(
+      `\r\u001B[K  … ${name.length > room ? `${name.slice(0, room - 1)}…` : name}${state}`,
+    );
   };
   if (lines.isTTY) tick();
   const timer = setInterval(tick, lines.isTTY ? 500 : 10_000).unref();

@@ -17,7 +17,7 @@ test('a watch that ignores a revision going back fails a plain restore', async (
   expect((await drill(['check', run.folder])).exitCode).toBe(1);
 });
 
-test('the same client passes a restore that raises the revision', async () => {
+test('the same client passes a restore that raises the revision', { tags: ['long'] }, async () => {
   await using run = await runWithWatchers(...restore);
   const { stdout } = await run.ended;
   expect(passedUnlessStalled(run.json()), endingWithReasons(stdout)).toBe(true);

@@ -111,7 +111,7 @@ const foreign = new Set(
     'listen-client-http-urls listen-client-urls listen-metrics-urls listen-peer-urls name peer-crl-file pre-vote',
     'logger metrics quota-backend-bytes snapshot-count strict-reconfig-check trusted-ca-file unsafe-no-fsync experimental-enable-v2v3',
     'next-cluster-version-compatible debug enable-v2 encryption-provider-config etcd-compaction-interval log-level',
-    'peer-cert-allowed-cn peer-cert-allowed-hostname peer-client-cert-file raft-read-timeout log-outputs log-format',
+    'peer-cert-allowed-cn peer-cert-allowed-hostname peer-cert-file peer-client-cert-file raft-read-timeout log-outputs log-format',
     'experimental-enable-lease-checkpoint max-request-bytes snapshot-catchup-entries cors peer-trusted-ca-file',
     'max-wals max-snapshots backend-batch-limit backend-batch-interval max-txn-ops max-concurrent-streams enable-grpc-gateway',
     'cascade datastore-endpoint help host host-whitelist learner peer-client-cert-auth physical recover-skip-hash-check server ulimit version',

@@ -66,7 +66,7 @@ test(
 
 test(
   'writes a backup back through a proxy only if that is confirmed',
-  { timeout: 60_000 },
+  { tags: ['long'], timeout: 60_000 },
   async () => {
     using folder = temporaryFolder();
     await using etcd = await startSingleEtcd();
@@ -153,20 +153,24 @@ test('writes deleted keys back, and touches nothing else', { timeout: 60_000 }, 
 });
 
 // github.com/etcd-io/etcd/issues/13705
-test('finds what was deleted below many prefixes', { timeout: 60_000 }, async () => {
-  await using etcd = await startSingleEtcd();
-  const etcdctl = (...words: string[]) => etcd.exec(['etcdctl', ...words]);
-  for (const key of ['key space', 'locks/a', '/app/a', 'zebra']) await etcdctl('put', key, 'v');
-  // A space instead of a quotation mark: everything between "key" and "space".
-  await etcdctl('del', 'key', 'space');
-  const recover = (...words: string[]) =>
-    drill(['recover', '--prefix', '', ...words, '--endpoints', etcd.address]);
-  expect((await recover()).stdout).toMatch(
-    /^In all keys, between .*\n {2}revision 6: 2 keys deleted, key space … locks\/a\n[^]*--prefix '' --revision 5/,
-  );
-  expect((await recover('--revision', '5')).stdout).toContain('Since revision 5: 2 deleted');
-  expect((await recover('--revision', '5', '--yes')).stdout).toContain('wrote 2 of 2 keys back');
-});
+test(
+  'finds what was deleted below many prefixes',
+  { tags: ['long'], timeout: 60_000 },
+  async () => {
+    await using etcd = await startSingleEtcd();
+    const etcdctl = (...words: string[]) => etcd.exec(['etcdctl', ...words]);
+    for (const key of ['key space', 'locks/a', '/app/a', 'zebra']) await etcdctl('put', key, 'v');
+    // A space instead of a quotation mark: everything between "key" and "space".
+    await etcdctl('del', 'key', 'space');
+    const recover = (...words: string[]) =>
+      drill(['recover', '--prefix', '', ...words, '--endpoints', etcd.address]);
+    expect((await recover()).stdout).toMatch(
+      /^In all keys, between .*\n {2}revision 6: 2 keys deleted, key space … locks\/a\n[^]*--prefix '' --revision 5/,
+    );
+    expect((await recover('--revision', '5')).stdout).toContain('Since revision 5: 2 deleted');
+    expect((await recover('--revision', '5', '--yes')).stdout).toContain('wrote 2 of 2 keys back');
+  },
+);
 
 test.for(['/registry', '/clusters/prod'])(
   'writes nothing into a namespace in %s that is being deleted, and names one that is gone',

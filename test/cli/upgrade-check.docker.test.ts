@@ -108,22 +108,26 @@ test('asks every member that the cluster lists', { timeout: 60_000, tags: ['long
   }
 });
 
-test('tries the settings of a member on the new release', { timeout: 120_000 }, async () => {
-  using folder = temporaryFolder();
-  const flags = ['--initial-cluster-token=s3cret', '--log-package-levels=etcdserver=INFO'];
-  await using etcd = await startSingleEtcd({ request: '3.4.23', flags });
-  const member = `{ endpoint: 'http://${etcd.address}', container: '${etcd.containerId}' }`;
-  const file = written(folder.path, `members: [${member}]`, 'cluster.yaml');
-  const check = (to: string) => drill(['upgrade', 'check', '--on', file, '--to', to]);
+test(
+  'tries the settings of a member on the new release',
+  { tags: ['long'], timeout: 120_000 },
+  async () => {
+    using folder = temporaryFolder();
+    const flags = ['--initial-cluster-token=s3cret', '--log-package-levels=etcdserver=INFO'];
+    await using etcd = await startSingleEtcd({ request: '3.4.23', flags });
+    const member = `{ endpoint: 'http://${etcd.address}', container: '${etcd.containerId}' }`;
+    const file = written(folder.path, `members: [${member}]`, 'cluster.yaml');
+    const check = (to: string) => drill(['upgrade', 'check', '--on', file, '--to', to]);
 
-  expect((await check('3.4.23')).stdout).toContain('3.4.23 started with their settings');
-  const refused = await check('3.5.16');
-  expect(refused.exitCode).toBe(1);
-  expect(refused.stdout).toContain(
-    [
-      '  refused-start: 3.5.16 does not start with the settings of default: flag provided but not defined: -log-package-levels.',
-      '    First: Correct that setting, and run this command again: etcd names only the first one. Addresses, paths and texts in its message are stand-ins.',
-    ].join('\n'),
-  );
-  expect(refused.stdout + refused.stderr).not.toContain('s3cret');
-});
+    expect((await check('3.4.23')).stdout).toContain('3.4.23 started with their settings');
+    const refused = await check('3.5.16');
+    expect(refused.exitCode).toBe(1);
+    expect(refused.stdout).toContain(
+      [
+        '  refused-start: 3.5.16 does not start with the settings of default: flag provided but not defined: -log-package-levels.',
+        '    First: Correct that setting, and run this command again: etcd names only the first one. Addresses, paths and texts in its message are stand-ins.',
+      ].join('\n'),
+    );
+    expect(refused.stdout + refused.stderr).not.toContain('s3cret');
+  },
+);

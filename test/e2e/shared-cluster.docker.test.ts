@@ -109,7 +109,7 @@ test('drills break a running cluster, while another application loses nothing', 
   expect((await onEngine(run.name)).filter((line) => line.includes('-net-'))).toEqual([]);
 });
 
-test('a cluster behind client ports needs no Docker', async () => {
+test('a cluster behind client ports needs no Docker', { tags: ['long'] }, async () => {
   const env = { DOCKER_HOST: `unix://${join(folder.path, 'no-engine.sock')}` };
   const ports = join(folder.path, 'ports.yaml');
   const endpoints = clients.map(({ target }) => target.address).join(',');
@@ -121,28 +121,34 @@ test('a cluster behind client ports needs no Docker', async () => {
   expect(stdout).toContain('All members agree');
 });
 
-test('faults that take the quorum away, and containers of other members, are refused', async () => {
-  const words = ['--short', '--on', file, '--yes', '--without-backup'];
-  const all = await drill(['run', 'kill', '--set', 'mode=all', ...words]);
-  expect(all.exitCode).toBe(3);
-  expect(all.stdout).toContain('takes the quorum away: nobody could write.');
+test(
+  'faults that take the quorum away, and containers of other members, are refused',
+  { tags: ['long'] },
+  async () => {
+    const words = ['--short', '--on', file, '--yes', '--without-backup'];
+    const all = await drill(['run', 'kill', '--set', 'mode=all', ...words]);
+    expect(all.exitCode).toBe(3);
+    expect(all.stdout).toContain('takes the quorum away: nobody could write.');
 
-  const { stdout: saved } = await drill(['attach', file]);
-  expect(saved).toContain('3 members');
-  const swapped = join(folder.path, 'swapped.yaml');
-  const [first, second, third] = clients.map(({ target }) => `http://${target.address}`);
-  const members = [
-    { endpoint: first, container: containers[1] },
-    { endpoint: second, container: containers[0] },
-    { endpoint: third, container: containers[2] },
-  ];
-  writeFileSync(swapped, JSON.stringify({ members }));
-  const wrong = await drill(['run', 'kill', '--on', swapped, '--yes', '--without-backup']);
-  expect(wrong.exitCode).toBe(3);
-  expect(wrong.stdout).toMatch(/The endpoint \S+ is etcd \d, but the container \S+ runs etcd \d\./);
-});
+    const { stdout: saved } = await drill(['attach', file]);
+    expect(saved).toContain('3 members');
+    const swapped = join(folder.path, 'swapped.yaml');
+    const [first, second, third] = clients.map(({ target }) => `http://${target.address}`);
+    const members = [
+      { endpoint: first, container: containers[1] },
+      { endpoint: second, container: containers[0] },
+      { endpoint: third, container: containers[2] },
+    ];
+    writeFileSync(swapped, JSON.stringify({ members }));
+    const wrong = await drill(['run', 'kill', '--on', swapped, '--yes', '--without-backup']);
+    expect(wrong.exitCode).toBe(3);
+    expect(wrong.stdout).toMatch(
+      /The endpoint \S+ is etcd \d, but the container \S+ runs etcd \d\./,
+    );
+  },
+);
 
-test('a killed member starts again after `kill -9` of drill', async () => {
+test('a killed member starts again after `kill -9` of drill', { tags: ['long'] }, async () => {
   const flags = ['--set', 'hold=60s', '--on', file, '--yes', '--without-backup'];
   await using run = await startRun(['kill', ...flags]);
   await run.event('fault.proved', 60_000);
@@ -200,8 +206,7 @@ stages: [{ fault: stop, target: follower, for: 60s, expect: Nothing }]
 `;
 
 const ends = 'a game day ends by %s, and the fault is reverted';
-test.for(['a dead runner'])(ends, endsBy);
-test.for(['drill gameday stop', 'Ctrl-C', 'a stop condition without data'])(
+test.for(['a dead runner', 'drill gameday stop', 'Ctrl-C', 'a stop condition without data'])(
   ends,
   { tags: ['long'] },
   endsBy,

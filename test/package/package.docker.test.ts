@@ -58,27 +58,31 @@ test('declares only its own API in index.d.ts', () => {
   expect(types).not.toContain('interface ZodType');
 });
 
-test('loads scenarios in CommonJS and ES module projects, installed locally and globally', async () => {
-  const source = (summary: string) =>
-    `import { durable, scenario } from 'etcd-drill';\n` +
-    `export default scenario({ summary: '${summary}', assertions: [durable()] }, async () => {});\n`;
-  for (const ending of ['ts', 'js', 'mjs']) {
-    writeFileSync(join(project, `mine.${ending}`), source(`From a .${ending} file.`));
-  }
-  const config =
-    "import { defineConfig } from 'etcd-drill';\nexport default defineConfig({ scenarios: ['mine.*'] });\n";
-  writeFileSync(join(project, 'drill.config.ts'), config);
-  const prefix = join(project, 'global');
-  await inProject('npm', 'install', '--global', '--prefix', prefix, `./${packed}`);
-  for (const type of ['commonjs', 'module']) {
-    await inProject('npm', 'pkg', 'set', `type=${type}`);
-    for (const command of [join(prefix, 'bin/drill'), join(prefix, 'bin/etcd-drill'), 'drill']) {
-      const { stdout } = await inProject(command, 'list');
-      for (const ending of ['ts', 'js', 'mjs'])
-        expect(stdout, `${command}, ${type}`).toContain(`From a .${ending} file.`);
+test(
+  'loads scenarios in CommonJS and ES module projects, installed locally and globally',
+  { tags: ['long'] },
+  async () => {
+    const source = (summary: string) =>
+      `import { durable, scenario } from 'etcd-drill';\n` +
+      `export default scenario({ summary: '${summary}', assertions: [durable()] }, async () => {});\n`;
+    for (const ending of ['ts', 'js', 'mjs']) {
+      writeFileSync(join(project, `mine.${ending}`), source(`From a .${ending} file.`));
     }
-  }
-});
+    const config =
+      "import { defineConfig } from 'etcd-drill';\nexport default defineConfig({ scenarios: ['mine.*'] });\n";
+    writeFileSync(join(project, 'drill.config.ts'), config);
+    const prefix = join(project, 'global');
+    await inProject('npm', 'install', '--global', '--prefix', prefix, `./${packed}`);
+    for (const type of ['commonjs', 'module']) {
+      await inProject('npm', 'pkg', 'set', `type=${type}`);
+      for (const command of [join(prefix, 'bin/drill'), join(prefix, 'bin/etcd-drill'), 'drill']) {
+        const { stdout } = await inProject(command, 'list');
+        for (const ending of ['ts', 'js', 'mjs'])
+          expect(stdout, `${command}, ${type}`).toContain(`From a .${ending} file.`);
+      }
+    }
+  },
+);
 
 test('says which Node.js it needs', async () => {
   const old = "Object.defineProperty(process.versions, 'node', { value: '20.20.2' })";

@@ -17,7 +17,7 @@ import { restore, surveyOf, undo } from '../repair/folders/repairs.ts';
 // What the steps of 0.4 have left on the hosts of `test/repair/folders`, at several moments of a restore and its undo.
 
 const states = JSON.parse(
-  readFileSync(new URL('0.4/restore-states.json', import.meta.url), 'utf8'),
+  readFileSync(new URL('restore-states-0.4.json', import.meta.url), 'utf8'),
 ) as Record<string, { running: string[]; files: Record<string, string> }>;
 
 useHosts();

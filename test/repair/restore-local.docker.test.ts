@@ -143,7 +143,7 @@ describe('a failed restore leaves every directory unchanged', () => {
     const refused = written(folder.path, goldenSnapshot('3.7.3').subarray(0, -32), 'raw.db');
     const dataDir = join(folder.path, 'refused');
     await expect(restore({ ...planOf(dataDir), snapshot: refused })).rejects.toThrow(
-      /^`etcdutl snapshot restore` of etcd 3\.7\.5 failed for m1 \(status 1\): Error: snapshot missing hash but --skip-hash-check=false\. Nothing was put in place\.$/,
+      /^`etcdutl snapshot restore` of etcd 3\.7\.5 failed for m1 \(status 1\): snapshot missing hash but --skip-hash-check=false\. Nothing was put in place\.$/,
     );
     expect(readdirSync(folder.path)).not.toContain('refused');
   }, 30_000);

@@ -4,14 +4,12 @@ import { onEngine } from '../fixtures/docker/docker.ts';
 import { startRun, withoutOthers } from '../fixtures/drill.ts';
 
 type Moment = readonly [when: string, signal: NodeJS.Signals, type: JournalEvent['type']];
-const moments: readonly Moment[] = [
-  ['while its members start', 'SIGTERM', 'member.state'],
-  ['while the fault is injected', 'SIGINT', 'fault.injecting'],
-  ['during the fault', 'SIGTERM', 'fault.proved'],
-];
+const moments: readonly Moment[] = [['while the fault is injected', 'SIGINT', 'fault.injecting']];
 const moreMoments: readonly Moment[] = [
   ['while the cluster starts', 'SIGINT', 'run.started'],
+  ['while its members start', 'SIGTERM', 'member.state'],
   ['in the steady state', 'SIGINT', 'load.started'],
+  ['during the fault', 'SIGTERM', 'fault.proved'],
 ];
 
 describe('an interrupted run', () => {

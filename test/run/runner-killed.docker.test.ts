@@ -93,27 +93,31 @@ describe('`kill -9` of the runner during a fault', () => {
   });
 });
 
-test('a second Ctrl-C kills the runner, and `drill clean` removes its cluster', async () => {
-  await using run = await startRun(['partition', '--set', 'hold=60s']);
-  await run.event('fault.proved', 60_000);
-  // The revert waits for this container, so the run cannot end by itself.
-  await docker(['pause', `drill-${run.name}-m1-net`]);
-  run.signal('SIGINT');
-  // The kernel merges two pending signals of the same kind.
-  await run.complains(
-    'SIGINT: reverting faults and removing the cluster (Ctrl-C again to kill)',
-    30_000,
-  );
-  // Only a second press within a second kills. On a busy machine, one may come too late.
-  while (run.running()) {
+test(
+  'a second Ctrl-C kills the runner, and `drill clean` removes its cluster',
+  { tags: ['long'] },
+  async () => {
+    await using run = await startRun(['partition', '--set', 'hold=60s']);
+    await run.event('fault.proved', 60_000);
+    // The revert waits for this container, so the run cannot end by itself.
+    await docker(['pause', `drill-${run.name}-m1-net`]);
     run.signal('SIGINT');
-    // Signals within 100 ms count as one, because a terminal and a parent process may both send it.
-    await Promise.race([run.ended, pause(300)]);
-  }
-  const { exitCode, stderr } = await run.ended;
-  expect(exitCode).toBe(130);
-  expect(stderr).toContain('drill: killed; `drill clean` removes what is left');
-  const { stdout } = await drill(['clean', run.name]);
-  expect(stdout).toContain(`removed ${run.name}:`);
-  expect(await onEngine(run.name)).toEqual([]);
-});
+    // The kernel merges two pending signals of the same kind.
+    await run.complains(
+      'SIGINT: reverting faults and removing the cluster (Ctrl-C again to kill)',
+      30_000,
+    );
+    // Only a second press within a second kills. On a busy machine, one may come too late.
+    while (run.running()) {
+      run.signal('SIGINT');
+      // Signals within 100 ms count as one, because a terminal and a parent process may both send it.
+      await Promise.race([run.ended, pause(300)]);
+    }
+    const { exitCode, stderr } = await run.ended;
+    expect(exitCode).toBe(130);
+    expect(stderr).toContain('drill: killed; `drill clean` removes what is left');
+    const { stdout } = await drill(['clean', run.name]);
+    expect(stdout).toContain(`removed ${run.name}:`);
+    expect(await onEngine(run.name)).toEqual([]);
+  },
+);

@@ -1,3 +1,4 @@
+/** @module-tag long */
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { rebuildMember } from '../../src/steps/rebuild-member.ts';
 import type { Cluster } from '../../src/cluster/cluster.ts';

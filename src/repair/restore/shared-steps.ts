@@ -93,14 +93,19 @@ export function saveStep(
     );
     const answers = (await Promise.all(asked)).filter(isAnswer);
     guard?.(answers);
-    if (answers.length === 0) return { isSkipped: true, detail: 'skipped, because no member answers' };
+    if (answers.length === 0)
+      return { isSkipped: true, detail: 'skipped, because no member answers' };
     try {
       return { detail: fromHere(await save(answers, saveTo, signal)) };
     } catch (error) {
       if (!(error instanceof DrillError || error instanceof EtcdError) || signal.aborted)
         throw error;
       // A cluster that needs a restore often serves no good snapshot.
-      return { isSkipped: true, detail: 'not possible, but its files are kept', warnings: [messageOf(error)] };
+      return {
+        isSkipped: true,
+        detail: 'not possible, but its files are kept',
+        warnings: [messageOf(error)],
+      };
     }
   };
   return {

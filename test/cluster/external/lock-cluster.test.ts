@@ -5,6 +5,7 @@ import { openClient } from '../../../src/etcd/client.ts';
 import {
   LeaseGrantResponseSchema,
   LeaseRevokeResponseSchema,
+  LeaseTimeToLiveResponseSchema,
   TxnResponseSchema,
 } from '../../../src/etcd/proto/etcd_pb.js';
 import { UndoStack } from '../../../src/lib/undo-stack.ts';
@@ -19,6 +20,7 @@ async function released(revoked: FakeAnswer, ...locked: readonly FakeAnswer[]) {
     answer(TxnResponseSchema, { succeeded: true });
   await using etcd = await startFakeEtcd((method) => {
     if (method === 'LeaseGrant') return answer(LeaseGrantResponseSchema, { ID: 7n, TTL: 10n });
+    if (method === 'LeaseTimeToLive') return answer(LeaseTimeToLiveResponseSchema, { TTL: -1n });
     return method === 'Txn' ? lock() : revoked;
   });
   await using client = openClient({ member: 'm1', address: etcd.address });
@@ -109,7 +111,8 @@ test.for([
       if (kind === 'lease-revoke') revoked.push(lease);
       const results = [{ kvs: [{ value: 'other-run' }] }];
       const succeeded = granted === 1 || isFree;
-      const result = { kind, lease: String(granted), ttlSeconds: 0, succeeded, results };
+      const ttlSeconds = kind === 'lease-timetolive' ? -1 : 0;
+      const result = { kind, lease: String(granted), ttlSeconds, succeeded, results };
       return Promise.resolve({ status: 'ok', result });
     };
     const member = { client: { perform } } as unknown as Member;

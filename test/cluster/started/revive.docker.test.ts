@@ -1,3 +1,4 @@
+/** @module-tag long */
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { cloneDisks } from '../../../src/cluster/disk-store.ts';
 import { requireDisk } from '../../../src/cluster/member-disk.ts';

@@ -19,17 +19,10 @@ interface Steps {
   readonly test?: number;
   /** Lines from `test/fixtures/file-results.ts`: seconds, passed, failed, file. */
   readonly results?: readonly string[];
-  readonly more?: readonly string[];
 }
 
 /** Runs `.ci/run` with fake npm and drill commands that exit as given. */
-async function ci({
-  setup = 0,
-  lint = 0,
-  test: status = 0,
-  results = [],
-  more = ['9 1 0 more'],
-}: Steps) {
+async function ci({ setup = 0, lint = 0, test: status = 0, results = [] }: Steps) {
   const report = (lines: readonly string[]): string =>
     lines.map((line) => `echo '${line}' >> "$DRILL_TEST_RESULTS"`).join('; ') || 'true';
   program(
@@ -37,7 +30,6 @@ async function ci({
     `case "$*" in
       *lint) exit ${lint};;
       test\\ *) ${report(results)}; exit ${status};;
-      *test:all*) ${report(more)};;
     esac`,
   );
   program('drill', `exit ${setup}`);
@@ -50,26 +42,21 @@ async function ci({
 
 test('counts tests and steps', async () => {
   const ended = await ci({ results: ['3 30 0 one', '5 10 0 two'] });
-  expect(ended).toMatchObject({ lastLine: '43 passed, 0 failed', exitCode: 0 });
+  expect(ended).toMatchObject({ lastLine: '42 passed, 0 failed', exitCode: 0 });
 });
 
 test('continues after a failed step, and exits with 1', async () => {
   const ended = await ci({ setup: 3, lint: 1, test: 1, results: ['3 30 0 one', '5 8 2 two'] });
-  expect(ended).toMatchObject({ lastLine: '39 passed, 4 failed', exitCode: 1 });
-});
-
-test('counts failures in the additional tests', async () => {
-  const ended = await ci({ results: ['3 30 0 one'], more: ['9 1 1 more'] });
-  expect(ended).toMatchObject({ lastLine: '33 passed, 1 failed', exitCode: 1 });
+  expect(ended).toMatchObject({ lastLine: '38 passed, 4 failed', exitCode: 1 });
 });
 
 test('counts a test run that exits with an error as a failure, even without a failed test', async () => {
   const ended = await ci({ test: 1, results: ['3 40 0 one'] });
-  expect(ended).toMatchObject({ lastLine: '43 passed, 1 failed', exitCode: 1 });
+  expect(ended).toMatchObject({ lastLine: '42 passed, 1 failed', exitCode: 1 });
 });
 
 test('fails without any tests', async () => {
-  expect(await ci({})).toMatchObject({ lastLine: '3 passed, 1 failed', exitCode: 1 });
+  expect(await ci({})).toMatchObject({ lastLine: '2 passed, 1 failed', exitCode: 1 });
 });
 
 test('prints the ten slowest test files', async () => {

@@ -1,3 +1,4 @@
+/** @module-tag long */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { registerUndo } from '../../../src/cluster/leases/lease.ts';
 import type { Member } from '../../../src/cluster/member.ts';

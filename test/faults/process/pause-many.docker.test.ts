@@ -1,3 +1,4 @@
+/** @module-tag long */
 import { test } from 'vitest';
 import { pause } from '../../../src/faults/process/pause.ts';
 import { expireFault } from '../../fixtures/docker/lease-holder.ts';

@@ -1,3 +1,4 @@
+/** @module-tag long */
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { Member } from '../../../src/cluster/member.ts';
 import type { Session } from '../../../src/cluster/session.ts';

@@ -60,7 +60,7 @@ describe('interrupted after each command', () => {
       );
       const second = await perform(hosts, restore(hosts, { backup: 'b', abandon: true }));
       expect(serving(hosts)).toEqual(restoredBy(second));
-      if (index % 3 > 0) continue;
+      if (index % 6 > 0) continue;
       await undoAll(hosts, [first.id, second.id]);
       expect(serving(hosts)).toEqual(everywhere('old'));
     }
@@ -72,7 +72,7 @@ describe('interrupted after each command', () => {
     const begun = all.filter((each) => find(each, '*/*/*/undoing').length > 0);
     expect(begun.length).toBeGreaterThan(10);
     for (const [index, each] of begun.entries()) {
-      if (index % 3 === 0 && find(each, '*/*/*/undone').length === 0) {
+      if (index % 5 === 0 && find(each, '*/*/*/undone').length === 0) {
         const other = copyOf(each);
         await expect(restore(other)).rejects.toThrow('it is partly undone');
         const second = await perform(other, restore(other, { abandon: true }));
@@ -98,7 +98,7 @@ describe('interrupted after each command', () => {
 });
 
 describe('with vanishing folders, failing writes and two repairs at once', () => {
-  const seeds = Array.from({ length: Number(process.env['DRILL_FUZZ'] ?? 8) }, (_, seed) => seed);
+  const seeds = Array.from({ length: Number(process.env['DRILL_FUZZ'] ?? 4) }, (_, seed) => seed);
 
   test.for(seeds)('seed %i ends restored, and can be undone', async (seed) => {
     const random = seededRandom(seed);

@@ -193,7 +193,8 @@ function standIns(hosts: Hosts, name: string): string[] {
     'echo has joined',
   ];
   return [
-    'sync() { :; }',
+    // The disks never fail, and commands run in turn.
+    'sync() { :; }; flock() { :; }',
     // The owner of a lock that has not lapsed is alive, and renews it.
     `sleep() { for lock in drill-lock.*; do command touch -r "$lock" -d '1 second' "$lock"; done; }`,
     // Only the learner of `replace` is started this way.
