@@ -116,36 +116,32 @@ describe('a cluster of three members', { timeout: 60_000 }, () => {
   });
 });
 
-test(
-  'learners become voters in the restored cluster',
-  { tags: ['long'] },
-  async () => {
-    await using etcds = await startMembers({ members: 1 }, { name: 'learner' });
-    const { cluster } = etcds;
-    const first = cluster.member('m1');
-    const learner = await cluster.add({ learner: true });
-    expect(cluster.voters()).toEqual([first]);
-    const path = await saved(first, 'with-a-learner.db');
-    const { members: former } = await openSnapshot(path);
-    const learners = former.filter(({ isLearner }) => isLearner);
-    expect(learners.map(({ peerUrls }) => peerUrls)).toEqual([[`http://${learner.address}:2380`]]);
-    let termAtStart = -1;
-    await restoreMembers(cluster, { snapshot: path }, (name, body) => {
-      if (name === 'start') termAtStart = cluster.view().term;
-      return body();
-    });
-    expect(termAtStart).toBe(0);
-    expect(cluster.voters()).toEqual([first, learner]);
-    const changes = etcds.events.flatMap((event) => (event.type === 'membership' ? [event] : []));
-    expect(changes.map(({ member, standing }) => `${member} ${standing}`)).toEqual([
-      'm2 learner',
-      'm2 voter',
-    ]);
-    const terms = etcds.events.flatMap((event) => (event.type === 'leader' ? [event.term] : []));
-    expect(terms.filter((term) => term === 0)).toEqual([]);
-    await cluster.converges({ within: '10s' });
-  },
-);
+test('learners become voters in the restored cluster', { tags: ['long'] }, async () => {
+  await using etcds = await startMembers({ members: 1 }, { name: 'learner' });
+  const { cluster } = etcds;
+  const first = cluster.member('m1');
+  const learner = await cluster.add({ learner: true });
+  expect(cluster.voters()).toEqual([first]);
+  const path = await saved(first, 'with-a-learner.db');
+  const { members: former } = await openSnapshot(path);
+  const learners = former.filter(({ isLearner }) => isLearner);
+  expect(learners.map(({ peerUrls }) => peerUrls)).toEqual([[`http://${learner.address}:2380`]]);
+  let termAtStart = -1;
+  await restoreMembers(cluster, { snapshot: path }, (name, body) => {
+    if (name === 'start') termAtStart = cluster.view().term;
+    return body();
+  });
+  expect(termAtStart).toBe(0);
+  expect(cluster.voters()).toEqual([first, learner]);
+  const changes = etcds.events.flatMap((event) => (event.type === 'membership' ? [event] : []));
+  expect(changes.map(({ member, standing }) => `${member} ${standing}`)).toEqual([
+    'm2 learner',
+    'm2 voter',
+  ]);
+  const terms = etcds.events.flatMap((event) => (event.type === 'leader' ? [event.term] : []));
+  expect(terms.filter((term) => term === 0)).toEqual([]);
+  await cluster.converges({ within: '10s' });
+});
 
 test('restores etcd 3.3 with its etcdctl, the WAL to a separate disk, and on a full disk', async () => {
   const disk = 300 * 1024 * 1024;
