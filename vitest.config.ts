@@ -10,16 +10,13 @@ const everyImage = 'test/fixtures/docker/every-image.ts';
 const alone = ['test/e2e/partition.docker.test.ts', 'test/cluster/stalls.docker.test.ts'];
 const tags = [{ name: 'long', description: 'A slow test, which only `npm run test:all` runs.' }];
 
-/** Most tests wait for much of their time, so there is work for more workers than processors. */
-const maxWorkers = Math.min(Math.ceil(1.5 * availableParallelism()), 8);
-/** The projects with these settings share one queue, so that no processor waits for the last file of a project. */
-const inOneQueue = {
-  pool: 'forks',
-  // A fresh process would load the sources again for each file, which takes two seconds.
-  isolate: false,
-  maxWorkers,
-  sequence: { groupOrder: 0 },
-} as const;
+/** A fresh process would load the sources again for each file, which takes two seconds. */
+const inSharedProcesses = { pool: 'forks', isolate: false } as const;
+/**
+ * The projects with these settings share one queue, so that no processor waits for the last file of a project. With a third
+ * cluster on two processors, drills miss their time limits.
+ */
+const inOneQueue = { ...inSharedProcesses, maxWorkers: 2, sequence: { groupOrder: 1 } } as const;
 
 /** `npm run test:fast` runs `unit`, `npm test` also `main`, CI also `e2e` and `docker`, and `npm run test:all` everything. */
 export default defineConfig({
@@ -41,7 +38,10 @@ export default defineConfig({
           ],
           // A test that needs an engine fails here, whatever the machine has.
           env: { DOCKER_HOST: 'tcp://127.0.0.1:1', DRILL_COMMAND: 'drill', CI: '' },
-          ...inOneQueue,
+          ...inSharedProcesses,
+          // Several tests wait for seconds, so there is work for more workers than processors.
+          maxWorkers: Math.min(Math.ceil(1.5 * availableParallelism()), 8),
+          sequence: { groupOrder: 0 },
           // Many start `drill` or a browser, which takes seconds on a busy machine.
           testTimeout: 120_000,
           hookTimeout: 120_000,
@@ -57,7 +57,7 @@ export default defineConfig({
           maxWorkers: 1,
           testTimeout: 180_000,
           hookTimeout: 120_000,
-          sequence: { groupOrder: 2 },
+          sequence: { groupOrder: 3 },
         },
       },
       {
@@ -101,7 +101,7 @@ export default defineConfig({
           globalSetup: [nothingLeft],
           pool: 'forks',
           testTimeout: 600_000,
-          sequence: { groupOrder: 3 },
+          sequence: { groupOrder: 4 },
         },
       },
       {
@@ -113,7 +113,7 @@ export default defineConfig({
           pool: 'forks',
           maxWorkers: 1,
           testTimeout: 900_000,
-          sequence: { groupOrder: 4 },
+          sequence: { groupOrder: 5 },
         },
       },
       {
@@ -127,7 +127,7 @@ export default defineConfig({
           maxConcurrency: 2,
           testTimeout: 180_000,
           hookTimeout: 120_000,
-          sequence: { groupOrder: 1 },
+          sequence: { groupOrder: 2 },
         },
       },
       {
