@@ -180,9 +180,13 @@ async function summarize(
     }
   };
   const next = revisionReader(file);
+  let turnBytes = 0;
   for (let stored = next(); stored !== undefined; stored = next()) {
     add(stored);
-    if (sums.revisions % revisionsPerTurn === 0) await breathe(); // Lets other work run, such as the renewal of leases.
+    turnBytes += recordCostBytes + lengthOf(stored.kv.value);
+    if (turnBytes < bytesPerTurn) continue;
+    turnBytes = 0;
+    await breathe(); // Lets other work run, such as the renewal of leases, or the checks of a restore.
   }
   const reader = roots.every(isUsualPrefix) ? kubernetes : await readerBelow(roots, source);
   const found = reader.read(memberNames);
@@ -203,7 +207,10 @@ async function readerBelow(roots: readonly Buffer[], source: SnapshotSource) {
   return kubernetes;
 }
 
-const revisionsPerTurn = 20_000;
+/** A turn takes a few milliseconds, whether the values are small or large. */
+const bytesPerTurn = 4 << 20;
+/** A record takes as long as reading this much. */
+const recordCostBytes = 1024;
 
 /**
  * Compares the SHA-256 of the database with the one at the end, if there is one, and returns it. Throws a
