@@ -29,6 +29,8 @@ export interface Flags {
   readonly breakLock?: boolean;
   readonly id?: string | undefined;
   readonly backup?: string;
+  /** For an undo: the members that had a leader before the restore. */
+  readonly withLeader?: string[];
   /** Of the backup. By default, it has passed before the plan. */
   readonly verification?: Promise<never>;
 }
@@ -64,7 +66,10 @@ export async function restore(
 }
 
 /** Without commands if there is nothing to undo, or if that needs an id. */
-export async function undo(hosts: Hosts, flags: Flags = {}): Promise<Repair> {
+export async function undo(
+  hosts: Hosts,
+  flags: Flags = {},
+): Promise<Repair & { readonly steps: Step[] }> {
   const survey = await surveyOf(hosts);
   const named = flags.backup === undefined ? undefined : backupOf(hosts, flags.backup).summary;
   const { kind, plan } = chooseUndo(survey, {
@@ -73,8 +78,9 @@ export async function undo(hosts: Hosts, flags: Flags = {}): Promise<Repair> {
     commandFor: ({ id }) => `--undo --id ${id}`,
   });
   const lock = newLock('undo', flags.breakLock ?? false, shared.held);
-  const steps = kind === 'undo' ? undoSteps({ plan, survey, access, lock }) : [];
-  return { id: plan.id, commands: commandsOf(steps) };
+  const old = { ...plan.old, withLeader: flags.withLeader ?? plan.old.withLeader };
+  const steps = kind === 'undo' ? undoSteps({ plan: { ...plan, old }, survey, access, lock }) : [];
+  return { id: plan.id, steps, commands: commandsOf(steps) };
 }
 
 export async function replace(hosts: Hosts, name: string, flags: Flags = {}): Promise<Repair> {

@@ -164,6 +164,17 @@ test('an undo starts only members with their old data, and needs a majority of t
   );
 });
 
+test('an undo that starts too few members for a quorum is no pass', async () => {
+  const hosts = newHosts();
+  hosts.running.delete('m3');
+  const { id } = await perform(hosts, restore(hosts));
+  remove(hosts, 'm1/*/member.before-*');
+  const { steps } = await undo(hosts, { id, withLeader: ['m1', 'm2'] });
+  const judging = steps.find((step) => step.id === 'start')?.client;
+  const result = await judging?.perform(new AbortController().signal, () => undefined);
+  expect(result?.verdict?.status).toBe('inconclusive');
+});
+
 test('a member without data is restored, and stays stopped after an undo', async () => {
   const hosts = newHosts();
   hosts.running.delete('m2');
