@@ -19,7 +19,7 @@ export interface Replays {
   readonly folder: string;
   readonly interrupt: AbortSignal;
   readonly onEnd: (replay: RunJson) => void;
-  /** A sequence is given up after so many inconclusive replays. */
+  /** A sequence is given up after this many inconclusive replays. */
   readonly onUnclear: (replays: number) => void;
 }
 

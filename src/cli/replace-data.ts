@@ -60,7 +60,7 @@ export async function requireRightData(
 const trustLeader =
   'If you are sure that the leader has the right data, run again with `--trust-leader`.';
 
-/** A leader hands over before it is removed, so the member would copy a voter that nobody has chosen. */
+/** A leader hands over before it is removed, so the member would copy an arbitrary voter. */
 function chooseLeader(name: string, { voters }: Standing): string {
   const ids = listed(voters.map((voter) => `${voter.info.id} for ${voter.name}`));
   return `${name} is the leader, and its data would be moved aside. If that data is right, first replace the members that differ from ${name}. Otherwise let the member with the right data lead, with \`etcdctl move-leader ID\` (${ids}), and run again with \`--trust-leader\`.`;

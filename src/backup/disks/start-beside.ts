@@ -39,7 +39,7 @@ async function spawnBeside({ runner }: MemberDescription, script: string): Promi
   if (runner.kind === 'stateful-pod')
     return runInPod(runner.etcd.where, await filesContainer(runner.etcd), 'sh', '-c', script);
   if (runner.kind !== 'container') return runOnHost(runner.host, `sh -c ${quoted(script)}`);
-  // Building the image takes minutes, which nobody has in an outage.
+  // Building the image takes minutes, which is too long in an outage.
   const engine = await connectEngine({ env: process.env });
   const image = await findImage(engine, (await toolboxRecipe('toolbox')).key);
   if (image === undefined)

@@ -145,7 +145,7 @@ function isOfCluster(
   folders: readonly Folder[],
 ): boolean {
   if (!isBackup) return false;
-  // With every disk lost, nothing speaks against a backup.
+  // With every disk lost, there is no data to compare a backup with.
   if (!folders.some(({ log, database }) => log !== undefined || isIntact(database))) return true;
   return folders.some(({ log, database }) => {
     if (manifest && log?.clusterId) return manifest.clusterId === log.clusterId;

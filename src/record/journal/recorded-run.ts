@@ -189,7 +189,7 @@ const schemas = {
   client: z.object({ name: z.string() }),
   /** It has exited during the drill. With `exitCode`, it was not running at the end. */
   'client-ended': z.object({ name: z.string(), exitCode: z.number().optional() }),
-  /** At the end, drill has looked at so many containers, and recorded those that ended. */
+  /** How many containers drill looked at when the run ended. It recorded those that had exited. */
   'clients-inspected': z.object({ count: z.number() }),
   defragmented: z.object({
     startedMs: ms,
