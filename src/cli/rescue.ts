@@ -1,6 +1,6 @@
 import { standardInput } from '../backup/packed/snapshot-source.ts';
 import { consultDisks } from '../backup/rescue/consult-disks.ts';
-import { copyCluster } from '../backup/rescue/copy-cluster.ts';
+import { type Copied, copyCluster } from '../backup/rescue/copy-cluster.ts';
 import { findEtcd } from '../backup/rescue/replay/find-etcd.ts';
 import { examine, listDeletions, rescue, type Surroundings } from '../backup/rescue/rescue.ts';
 import { removeAbandoned, withWorkFolder } from '../backup/rescue/work-folder.ts';
@@ -9,6 +9,7 @@ import { readClusterFile } from '../cluster/external/cluster-file.ts';
 import { printSteps } from '../docker/setup/print-steps.ts';
 import { DrillError, exitCode } from '../lib/errors.ts';
 import { privateFolder } from '../lib/private-folder.ts';
+import { ownRelease } from '../repair/own-release.ts';
 import { command, json } from './command.ts';
 import { flag } from './flag.ts';
 import type { FlagValues } from './flags.ts';
@@ -82,10 +83,7 @@ function refuseConflicts(given: Given): void {
 async function perform(given: Given, work: string, signal: AbortSignal): Promise<number> {
   const { to, until } = given;
   const folders = sourcesIn(given.folders, given['wal-dir']);
-  const copied =
-    given.on === undefined
-      ? []
-      : await copyCluster(await readClusterFile(given.on, process.env), { work, signal, warn });
+  const copied = given.on === undefined ? [] : await readMembers(given.on, work, signal);
   const choice = {
     image: given.etcd,
     program: given['etcd-program'],
@@ -118,4 +116,18 @@ async function perform(given: Given, work: string, signal: AbortSignal): Promise
   else
     say(...resultLines(rescued, examined), '', ...nextLines(rescued, examined, copies, given.on));
   return rescued.doubts.length > 0 ? exitCode.inconclusive : exitCode.held;
+}
+
+async function readMembers(file: string, work: string, signal: AbortSignal): Promise<Copied[]> {
+  const copied = await copyCluster(await readClusterFile(file, process.env), {
+    work,
+    signal,
+    warn,
+  });
+  return Promise.all(
+    copied.map(async (each) => ({
+      ...each,
+      release: each.member && (await ownRelease(each.member, warn)),
+    })),
+  );
 }

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import rcompare from 'semver/functions/rcompare.js';
 import { copyDatabase, copyLog } from '../backup/rescue/copy-member.ts';
+import { becauseOf } from '../backup/rescue/judge/doubt.ts';
 import { containerArchives } from '../backup/rescue/member-archive.ts';
 import type { Source } from '../backup/rescue/read-folder.ts';
 import { examine, rescue } from '../backup/rescue/rescue.ts';
@@ -47,7 +48,7 @@ export async function rescueData({
   observe('rescued', { file, takenAt, revision, keys, doubts });
   if (doubts.length === 0) return rescued;
   throw new DrillError(
-    `The rescue cannot rule out that acknowledged writes are missing: ${doubts.join(', ')}.`,
+    `The rescue cannot rule out that acknowledged writes are missing, ${becauseOf(doubts)}.`,
     exitCode.violated,
   );
 }

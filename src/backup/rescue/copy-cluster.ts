@@ -10,7 +10,7 @@ import { NotWritten, writeStream } from '../take/write-stream.ts';
 import { copyDatabase, copyLog, isStillCopy, type MemberFiles } from './copy-member.ts';
 import { archivesOf } from './member-archive.ts';
 import type { Source } from './read-folder.ts';
-import { ownRelease, type Release } from './replay/own-release.ts';
+import type { Release } from './replay/find-etcd.ts';
 import type { Surroundings } from './rescue.ts';
 import { settleLog } from './wal/live-log.ts';
 
@@ -21,6 +21,7 @@ export interface Copied extends Source {
   /** It runs, and served a snapshot. */
   readonly answers?: boolean;
   readonly member?: MemberDescription;
+  /** What its program says, if the caller has asked it. */
   readonly release?: Release | undefined;
 }
 
@@ -87,10 +88,9 @@ async function copyOne(
   await copyLog(files, to);
   // A member that seems stopped may be between two restarts.
   await settleLog(join(to, 'wal'), () => copyLog(files, to));
-  const release = await ownRelease(member, warn);
   const state = isRunning ? 'running' : 'stopped';
   const unread = failure !== undefined && { unread: `the database of ${name}` };
-  return { name, place, dataFolder: to, state, answers, member, release, ...unread };
+  return { name, place, dataFolder: to, state, answers, member, ...unread };
 }
 
 /** Returns why not, because a bad sector in the database must not cost the log. */

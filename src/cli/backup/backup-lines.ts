@@ -1,5 +1,6 @@
 import { basename } from 'node:path';
 import type { Alarm } from '../../etcd/admin-answers.ts';
+import { becauseOf } from '../../backup/rescue/judge/doubt.ts';
 import type { DataComparison } from '../../backup/take/compare-data.ts';
 import type { Manifest } from '../../backup/take/manifest.ts';
 import { listed } from '../../lib/listed.ts';
@@ -33,7 +34,7 @@ export function rescueWarnings({ rescued }: Partial<Manifest> = {}): string[] {
   const { isPointInTime, doubts = [] } = rescued ?? {};
   return [
     ...(isPointInTime ? ['it ends at a point in time, and the cluster had later writes'] : []),
-    ...(doubts.length > 0 ? [`acknowledged writes may be missing (${doubts.join(', ')})`] : []),
+    ...(doubts.length > 0 ? [`acknowledged writes may be missing, ${becauseOf(doubts)}`] : []),
   ];
 }
 

@@ -74,7 +74,10 @@ function refuseScript(): never {
 }
 
 /** The image may have no shell, so each call starts a new container. */
-async function runTool({ etcd, image }: StatefulPod, command: readonly string[]): Promise<string> {
+export async function runTool(
+  { etcd, image }: StatefulPod,
+  command: readonly string[],
+): Promise<string> {
   const { where } = etcd;
   const name = await startEphemeral(where, { ...like(etcd), purpose: 'tool', image, command });
   const { exitCode: code, message = '' } = await waitOnPod(

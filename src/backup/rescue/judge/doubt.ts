@@ -1,3 +1,5 @@
+import { listed } from '../../../lib/listed.ts';
+
 /** Why acknowledged writes may be missing. */
 export type Doubt =
   | { readonly code: 'no-log' | 'forced' | 'unknown-voters' | 'v2-data' }
@@ -30,3 +32,31 @@ export type Doubt =
       readonly other: string;
       readonly revision: number;
     };
+
+const clauses: Readonly<Record<Doubt['code'], string>> = {
+  'no-log': 'no member had a usable log',
+  forced: '`--force-new-cluster` had dropped entries',
+  'unknown-voters': 'the voters were unknown',
+  'v2-data': 'the cluster had keys of the v2 API',
+  minority: 'too few voters had a whole log',
+  gap: 'the logs had a gap',
+  histories: 'the logs had different histories',
+  'other-release': 'the log may have been replayed by another release of etcd',
+  'began-anew': 'the cluster may have started anew on empty disks',
+  'blind-vote': 'a member had voted after it lost its disk',
+  'other-backup': 'the files did not lead up to an earlier backup',
+  'newer-database': 'a member had a newer database',
+  'overlooked-data': 'a disk had older data with more keys',
+  'unseen-folders': 'a disk could not be searched for older data',
+  'replay-failed': 'etcd ended early in a replay',
+  'differs-from-log': 'a database differed from the log',
+  'unproven-backup': 'it began with a backup that may be from before a restore',
+  'databases-differ': 'two databases differed',
+};
+
+/** The reasons in words, as a clause. A manifest has only their codes, which may be those of a newer drill. */
+export function becauseOf(codes: readonly string[]): string {
+  const known = new Map(Object.entries(clauses));
+  const reasons = codes.map((code) => known.get(code) ?? 'a newer drill had a doubt');
+  return `because ${listed([...new Set(reasons)])}`;
+}

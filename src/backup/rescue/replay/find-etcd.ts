@@ -8,7 +8,12 @@ import { DrillError } from '../../../lib/errors.ts';
 import { imageOfMinor } from '../../../docker/images/image-of-minor.ts';
 import { listedIn } from '../judge/chain.ts';
 import type { Replay } from './data-folder.ts';
-import { type Release, versionLine } from './own-release.ts';
+
+/** What a member runs. `image` is on the Docker Engine of this machine. */
+export interface Release {
+  readonly version: string;
+  readonly image?: string;
+}
 
 /** The etcd that applies entries: a program of this machine, or an image. */
 export type Etcd = (
@@ -72,12 +77,16 @@ async function programInPath(minor: number): Promise<Etcd | undefined> {
 
 async function programAt(path: string): Promise<Etcd> {
   const answer = await runProgram(path, ['--version'], { signal: AbortSignal.timeout(10_000) });
-  const [, version] = versionLine.exec(answer) ?? [];
+  const version = versionIn(answer);
   if (version !== undefined) return { kind: 'program', path, version };
   throw new DrillError(
     `\`${path} --version\` said "${answer.trim()}". Name the program \`etcd\` with \`--etcd-program\`.`,
   );
 }
+
+/** In the answer to `etcd --version`. */
+export const versionIn = (answer: string): string | undefined =>
+  /^etcd Version: (\d+\.\d+\.\d+)/m.exec(answer)?.[1];
 
 /** Undefined if neither the engine nor a registry has it. */
 async function imageOfRelease(
