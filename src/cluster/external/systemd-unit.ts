@@ -1,14 +1,17 @@
 import { parseEnv } from 'node:util';
 import { quoted } from '../../lib/advice.ts';
+import { isEtcdProgram } from './replaced-program.ts';
 
 /** Returns the output of a script on a host. */
 export type Run = (script: string) => Promise<string>;
 
 /** What the files of a service say, whether or not systemd has loaded them. */
 export interface SystemdUnit {
-  /** Of `ExecStart`, with the values of its variables. */
+  /** Of `ExecStart`, with the values of its variables, and without a shell that does nothing but start etcd. */
   readonly command: readonly string[];
   readonly variables: ReadonlyMap<string, string>;
+  /** That shell computes a setting, as in `--name $(hostname)`. */
+  readonly isComputed?: boolean;
   readonly workingFolder: string;
   /** The unit, its drop-ins, and its files of variables. */
   readonly files: readonly string[];
@@ -26,12 +29,10 @@ export async function readUnit(name: string, run: Run): Promise<SystemdUnit> {
     ...values('Environment').flatMap(wordsOf).map(nameAndValue),
     ...variablesIn(assignments),
   ]);
-  const start = (values('ExecStart').at(-1) ?? '')
-    .replace(/^[-@+!:]+/, '')
-    .replaceAll(/\$\{?(\w+)\}?/g, (_, variable: string) => variables.get(variable) ?? '');
+  const start = (values('ExecStart').at(-1) ?? '').replace(/^[-@+!:]+/, '');
+  const command = expandedWords(start, variables);
   return {
-    command: wordsOf(start),
-    variables,
+    ...(behindShell(command, variables) ?? { command, variables }),
     workingFolder: values('WorkingDirectory').at(-1)?.replace(/^-/, '') ?? '/',
     // `systemctl cat` names each file in a comment.
     files: [...(text.match(/(?<=^# )\/\S+\.(?:service|conf)$/gm) ?? []), ...variableFiles],
@@ -55,11 +56,50 @@ function directive(text: string, key: string): string[] {
   return values.slice(values.lastIndexOf('') + 1);
 }
 
-/** Splits at spaces outside of quotes. */
-const wordsOf = (text: string): string[] =>
-  (text.match(/(?:"[^"]*"|'[^']*'|\S)+/g) ?? []).map((word) =>
-    word.replaceAll(/"([^"]*)"|'([^']*)'/g, '$1$2'),
+/** systemd empties an unknown `${NAME}`, and drops an unknown `$NAME` that is a whole word. Others are left to a shell. */
+function expandedWords(line: string, variables: SystemdUnit['variables']): string[] {
+  const expanded = line.replaceAll(
+    /\$\$?(?:\{(\w+)\}|(\w+))/g,
+    (whole, braced?: string, plain?: string) =>
+      variables.get(braced ?? plain ?? '') ?? (whole.startsWith('${') ? '' : whole),
   );
+  return wordsOf(expanded).filter((word) => !/^\$\w+$/.test(word));
+}
+
+/** What `bash -c "GOMAXPROCS=$(nproc) /usr/bin/etcd"` starts, as on RHEL. Undefined if the shell does anything else. */
+function behindShell(
+  [shell = '', option = '', script = '', ...rest]: readonly string[],
+  variables: SystemdUnit['variables'],
+): Pick<SystemdUnit, 'command' | 'variables' | 'isComputed'> | undefined {
+  const isShell = /(?:^|\/)(?:ba|da)?sh$/.test(shell) && /^-[eux]*c$/.test(option);
+  if (!isShell || rest.length > 0 || /[;&|<>]/.test(script.replaceAll(enclosed, '')))
+    return undefined;
+  const words = wordsOf(script);
+  const start = words.findIndex((word) => word !== 'exec' && !/^\w+=/.test(word));
+  if (!isEtcdProgram(words[start] ?? '')) return undefined;
+  const command = words.slice(start);
+  const assigned = words.slice(0, start).filter((word) => word.startsWith('ETCD_'));
+  return {
+    command,
+    variables: new Map([...variables, ...assigned.map(nameAndValue)]),
+    isComputed: [...assigned, ...command].some((word) => /[$`]/.test(word)),
+  };
+}
+
+/** Text in quotes, or in `$(…)`. */
+const enclosed = /"(?:\\.|[^"\\])*"|'[^']*'|\$\([^)]*\)/g;
+
+/** Splits at spaces outside of such text, and removes the quotes. */
+const wordsOf = (text: string): string[] =>
+  (text.match(new RegExp(String.raw`(?:${enclosed.source}|\S)+`, 'g')) ?? []).map((word) =>
+    word.replaceAll(enclosed, unquoted),
+  );
+
+function unquoted(text: string): string {
+  if (text.startsWith('$')) return text;
+  const inner = text.slice(1, -1);
+  return text.startsWith('"') ? inner.replaceAll(/\\(["\\])/g, '$1') : inner;
+}
 
 function nameAndValue(assignment: string): [string, string] {
   const [name = '', ...value] = assignment.split('=');

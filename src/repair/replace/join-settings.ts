@@ -4,7 +4,8 @@ import type { MemberDescription } from '../../cluster/external/describe/descript
 import type { MemberInfo } from '../../etcd/admin-answers.ts';
 import { flagsIn } from '../../etcd/flags.ts';
 import { isShared } from '../../etcd/initial-cluster.ts';
-import { dataFolderOf, nameIn, wordsOf } from '../../etcd/settings.ts';
+import { dataFolderOf, nameIn, settingOf, wordsOf } from '../../etcd/settings.ts';
+import { DrillError } from '../../lib/errors.ts';
 import { requireFit } from '../require-fit.ts';
 
 /** How to start a member once, so that it joins. etcd ignores what differs from its own settings as soon as it has data. */
@@ -27,7 +28,7 @@ export function joinSettingsOf(
   member: MemberDescription,
   others: readonly MemberInfo[],
 ): JoinSettings {
-  requireFit(member, ['name', 'initial-advertise-peer-urls']);
+  requireFit(member, ['name', 'initial-advertise-peer-urls', ...leftToScript(member)]);
   const { name, peerUrls, program, invocation } = member;
   const peers = [
     ...others.flatMap((each) => {
@@ -50,8 +51,11 @@ export function joinSettingsOf(
     .filter((each) => each.startsWith('ETCD_') && !/^[^=]*(?:PASSWORD|SECRET)/.test(each))
     .filter((each) => !/^ETCD_INITIAL_CLUSTER(?:_STATE)?=/.test(each))
     .map((each) => (isBootstrap(nameIn(each)) ? each.replace(/=.*/s, '=') : each));
+  const flags = flagsOf(member);
+  // Only the variables of a unit may come from its shell.
+  refuseComputed(member, member.runner.kind === 'unit' ? [...flags, ...variables] : flags);
   return {
-    command: [program, ...flagsOf(member)],
+    command: [program, ...flags],
     environment: [
       ...variables,
       `ETCD_INITIAL_CLUSTER=${peers}`,
@@ -60,9 +64,28 @@ export function joinSettingsOf(
   };
 }
 
+/** The member joins without the script of its unit, so it would be out of reach if only the script had these settings. */
+function leftToScript({ runner, invocation, peerUrls }: MemberDescription): string[] {
+  if (runner.kind !== 'unit' || !invocation.isGuess) return [];
+  const needsFiles =
+    peerUrls.some((url) => url.startsWith('https:')) && !settingOf(invocation, 'peer-auto-tls');
+  return ['listen-peer-urls', 'listen-client-urls', ...(needsFiles ? ['peer-cert-file'] : [])];
+}
+
+function refuseComputed({ name, invocation }: MemberDescription, settings: readonly string[]) {
+  const computed = invocation.isLiteral ? undefined : settings.find((each) => /[$`]/.test(each));
+  if (computed === undefined) return;
+  throw new DrillError(
+    `drill cannot tell the \`--${nameIn(computed)}\` with which ${name} starts, because a shell computes it. Write its value into the unit, manifest or container.`,
+  );
+}
+
+/** The flags after the program, or else after the options of a shell, which are not for etcd. */
 function flagsOf({ invocation, program }: MemberDescription): string[] {
   const words = wordsOf(invocation);
-  return flagsIn(words.slice(words.indexOf(program) + 1)).flatMap(({ name, value }) => {
+  const named = words.findIndex((word) => word.split(/\s+/).includes(program));
+  const last = named < 0 ? words.findIndex((word) => /^-[a-z]*c$/.test(word)) : named;
+  return flagsIn(words.slice(last + 1)).flatMap(({ name, value }) => {
     if (name === undefined || isBootstrap(name)) return [];
     return value === undefined ? `--${name}` : `--${name}=${value}`;
   });

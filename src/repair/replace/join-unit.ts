@@ -1,7 +1,8 @@
 import type { Unit } from '../../cluster/external/describe/description.ts';
 import { quoted } from '../../lib/advice.ts';
 import type { Host } from '../hosts/host.ts';
-import { command } from '../step.ts';
+import { refuse } from '../shell.ts';
+import { type Command, command } from '../step.ts';
 import type { JoinSettings } from './join-settings.ts';
 import { failWithLog, type Joiner } from './joiner.ts';
 
@@ -44,6 +45,23 @@ export function unitJoiner({ files, member }: Host, runner: Unit, settings: Join
     check: command(files, [check]),
     stop: command(files, [remove]),
   };
+}
+
+/** Fails if the drop-in could not start etcd. With `--version`, etcd parses its flags and exits. */
+export function unitJoinCheck({ files }: Host, runner: Unit, settings: JoinSettings): Command {
+  const [program, ...flags] = settings.command;
+  const remedy = `Name the program etcd with its whole path in ExecStart of ${runner.unit}.`;
+  return command(files, [
+    `cd ${quoted(runner.workingFolder)} 2>/dev/null || cd /`,
+    `path=$(command -v ${quoted(program)}) && [ -x "$path" ] ||`,
+    `  ${refuse(`drill finds no program ${program} with which the member could join. ${remedy}`)}`,
+    `[ "$(head -c 2 "$path")" != '#!' ] ||`,
+    `  ${refuse(`${program} is a script, which may ignore the settings with which the member joins. ${remedy}`)}`,
+    `said=$("$path" --version ${flags.map(quoted).join(' ')} 2>&1) || {`,
+    `  printf '%s refuses the flags of %s: %s. Correct them.\\n' "$path" ${quoted(runner.unit)} "$(echo "$said" | head -n 1)" >&2`,
+    '  exit 1',
+    '}',
+  ]);
 }
 
 const forSystemd = (word: string): string =>

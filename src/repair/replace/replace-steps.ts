@@ -26,7 +26,7 @@ import { containerJoiner } from './join-container.ts';
 import { ephemeralJoiner } from './join-ephemeral.ts';
 import { podJoiner } from './join-pod.ts';
 import { joinFile, type JoinSettings, joinSettingsOf } from './join-settings.ts';
-import { unitJoiner } from './join-unit.ts';
+import { unitJoinCheck, unitJoiner } from './join-unit.ts';
 import type { Joiner } from './joiner.ts';
 import type { Standing } from './read-standing.ts';
 
@@ -101,7 +101,7 @@ export async function replaceSteps(replacement: Replacement): Promise<Step[]> {
           ...startChecksOf(host),
           ...(hasJoined
             ? []
-            : [...checkLogFolder(host), spaceCheckOf(host, witness.status.dbSizeBytes)]),
+            : [...joinChecksOf(host, settings), spaceCheckOf(host, witness.status.dbSizeBytes)]),
         ],
       ],
       client: {
@@ -189,6 +189,15 @@ async function isLearnerAt(places: readonly Whereabouts[], change: Change): Prom
   if (!change.entry?.isLearner) return false;
   const reasons = await Promise.all(places.map(({ locate }) => whyNotAnswering(change, locate)));
   return reasons.includes(undefined);
+}
+
+/** The commands that fail if the member could not join with these settings. They change nothing. */
+export function joinChecksOf(host: Host, settings: JoinSettings): Command[] {
+  const { runner } = host.member;
+  return [
+    ...(runner.kind === 'unit' ? [unitJoinCheck(host, runner, settings)] : []),
+    ...checkLogFolder(host),
+  ];
 }
 
 /** A member that joins deletes the folder of its log, and renames a new one to that. */

@@ -32,6 +32,44 @@ test('describes the stopped units that start a member', async () => {
   ]);
 });
 
+async function describeStopped(start: string) {
+  const host = hostWith({
+    'list-unit-files': 'etcd.service\n',
+    'cat etcd.service': `EnvironmentFile=-/etc/etcd/etcd.conf\nExecStart=${start}`,
+    'etcd.conf': 'ETCD_NAME="m 1"\nETCD_DATA_DIR="/var/lib/etcd/default.etcd"\n',
+  });
+  return (await describeUnits(host, 'h1', []))[0];
+}
+
+test.for([
+  ['', []],
+  [' --name=\\"${ETCD_NAME}\\"', ['--name=m 1']],
+] as const)(
+  'finds the etcd behind the shell of a stopped unit of RHEL%s',
+  async ([text, flags]) => {
+    const member = await describeStopped(`/bin/bash -c "GOMAXPROCS=$(nproc) /usr/bin/etcd${text}"`);
+    expect(member).toMatchObject({
+      name: 'm 1',
+      dataFolder: '/var/lib/etcd/default.etcd',
+      invocation: { command: ['/usr/bin/etcd', ...flags], isLiteral: true },
+    });
+  },
+);
+
+test.for([
+  ['exec etcd --name $HOSTNAME', '$HOSTNAME'],
+  ['ETCD_NAME=$(hostname -s) /usr/bin/etcd', '$(hostname -s)'],
+] as const)('takes no name for granted that the shell computes: %s', async ([script, name]) => {
+  const member = await describeStopped(`/bin/sh -c '${script}'`);
+  expect(member?.name).toBe(name);
+  expect(member?.invocation.isLiteral).toBeUndefined();
+});
+
+test('keeps a shell that does more than start etcd', async () => {
+  const member = await describeStopped('/bin/sh -c ". /etc/more; exec etcd"');
+  expect(member?.invocation.command).toEqual(['/bin/sh', '-c', '. /etc/more; exec etcd']);
+});
+
 test('chooses among several by port or unit, and does not guess', async () => {
   const found = await describeUnits(units, 'h1', []);
   expect(

@@ -68,10 +68,17 @@ describe.runIf(process.platform === 'linux')('the unit of a running etcd', () =>
     ],
     [
       'has it in a shell',
-      `ExecStart=/bin/sh -c 'etcd --force-new-cluster'`,
+      `ExecStart=/bin/sh -c 'cd /srv; etcd --force-new-cluster'`,
       {},
       later,
       { forcedBy: 'unit' },
+    ],
+    [
+      'is as it was, behind a shell that only starts it',
+      'ExecStart=/bin/bash -c "GOMAXPROCS=$(nproc) /usr/bin/etcd --name=m1"',
+      {},
+      later,
+      { isDirect: true },
     ],
     [
       'has it in a new script',

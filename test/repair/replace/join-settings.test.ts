@@ -11,9 +11,12 @@ import { joinSettingsOf } from '../../../src/repair/replace/join-settings.ts';
 const others = [
   { id: '2a', name: 'm2', peerUrls: ['http://m2:2380'], clientUrls: [], isLearner: false },
 ];
-const settingsOf = (invocation: EtcdInvocation) =>
+const settingsOf = (invocation: EtcdInvocation, kind = 'container') =>
   joinSettingsOf(
-    describeSettings(invocation, (path) => path) as unknown as MemberDescription,
+    {
+      ...describeSettings(invocation, (path) => path),
+      runner: { kind },
+    } as unknown as MemberDescription,
     others,
   );
 const own = ['--name=m 1', '--initial-advertise-peer-urls=http://m1:2380'];
@@ -47,6 +50,33 @@ test('starts etcd without the shell in front of it', () => {
     '--name=m1',
     own[1],
   ]);
+});
+
+const variables = ['NAME=m1', 'DATA_DIR=/d', 'INITIAL_ADVERTISE_PEER_URLS=https://m1:2380'].map(
+  (each) => `ETCD_${each}`,
+);
+
+test.for([
+  ['GOMAXPROCS=$(nproc) /usr/bin/etcd', '/usr/bin/etcd'],
+  ['/start.sh', 'etcd'],
+] as const)('the options of the shell that runs %s are no flags of etcd', ([script, program]) => {
+  const invocation = { command: ['bash', '-ec', script], environment: variables };
+  expect(settingsOf(invocation).command).toEqual([program]);
+});
+
+test.for([
+  [['/start.sh'], [], '`--listen-peer-urls`'],
+  [['/start.sh'], ['ETCD_LISTEN_PEER_URLS=x', 'ETCD_LISTEN_CLIENT_URLS=x'], '`--peer-cert-file`'],
+  [
+    ['etcd', '--listen-peer-urls=https://$(ip):2380'],
+    [],
+    '`--listen-peer-urls` with which m1 starts, because a shell computes it',
+  ],
+  [['etcd'], ['ETCD_LISTEN_PEER_URLS=https://$IP:2380'], '`--listen-peer-urls`'],
+] as const)('refuses a stopped unit with %j and %j', ([command, more, setting]) => {
+  const isGuess = command[0] !== 'etcd';
+  const invocation = { command, environment: [...variables, ...more], isGuess };
+  expect(() => settingsOf(invocation, 'unit')).toThrow(`drill cannot tell the ${setting}`);
 });
 
 test('copies a configuration file to the data folder', () => {

@@ -43,7 +43,7 @@ function startsMember({ command, variables }: SystemdUnit, running?: EtcdInvocat
 
 async function describeUnit(
   name: string,
-  { command, variables, workingFolder }: SystemdUnit,
+  { command, variables, workingFolder, isComputed }: SystemdUnit,
   running: EtcdInvocation | undefined,
   place: { readonly run: Run; readonly host: string },
 ): Promise<MemberDescription> {
@@ -57,7 +57,7 @@ async function describeUnit(
   };
   const expand = (text: string): string =>
     text.replaceAll(/%(\w)/g, (whole, letter: string) => specifiers[letter] ?? whole);
-  const isDirect = isEtcdProgram(command[0] ?? '');
+  const isDirect = isEtcdProgram(command[0] ?? '') && !isComputed;
   const declared = {
     command: command.map(expand),
     environment: [...variables]
