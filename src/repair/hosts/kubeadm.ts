@@ -8,16 +8,22 @@ import {
 } from '../../cluster/external/control/static-pod.ts';
 import { quoted } from '../../lib/advice.ts';
 import { refuse, type Shell } from '../shell.ts';
-import { type Command, command } from '../step.ts';
+import { type Command, command, runCommand } from '../step.ts';
 import { graceSeconds, type Host, toolWithinMs } from './host.ts';
 
 const controlPlane = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler'];
+const adminConfig = '/etc/kubernetes/admin.conf';
 const ctr = 'ctr -n k8s.io';
 const waitSeconds = 180;
 const patiently = { withinMs: (waitSeconds + 30) * 1000 };
 
-/** A member in a static pod of kubeadm. */
-export function kubeadmHost(member: MemberDescription, pod: StaticPod, shell: Shell): Host {
+/** A member in a static pod of kubeadm. With external etcd, its host has no control plane. */
+export function kubeadmHost(
+  member: MemberDescription,
+  pod: StaticPod,
+  shell: Shell,
+  hasControlPlane: boolean,
+): Host {
   const folder = posix.dirname(pod.manifest);
   const etcd = [pod.manifest];
   const others = controlPlane.map((name) => `${folder}/${name}.yaml`);
@@ -25,14 +31,15 @@ export function kubeadmHost(member: MemberDescription, pod: StaticPod, shell: Sh
     // The PATH of sudo may lack the folder into which containerd is unpacked.
     command(shell, ['PATH=$PATH:/usr/local/bin', ...lines], options);
   const ownEtcd = etcdWith(`${member.dataFolder}/member/snap/db`);
-  const mount = `type=bind,src=${member.dataFolder},dst=${member.dataFolder},options=rbind:rw`;
   return {
     member,
     files: shell,
     checks: [
       run([
-        `for program in pgrep kubectl; do command -v $program >/dev/null || { echo "$program is not installed." >&2; exit 1; }; done`,
+        requireProgram('pgrep'),
         `${findKubelet} || ${refuse('The kubelet does not run, so nothing stops or starts its pods. Start it.')}`,
+        ...refuseStrays(folder),
+        ...(hasControlPlane ? requireAdmin : []),
       ]),
     ],
     stop: run([...hide(etcd), ...awaitEnd(['etcd'], ownEtcd, 'etcd still runs')]),
@@ -41,24 +48,71 @@ export function kubeadmHost(member: MemberDescription, pod: StaticPod, shell: Sh
       ...show(etcd),
       `[ -n "$(${ownEtcd})" ] || ! systemctl -q is-active kubelet || systemctl restart kubelet`,
     ]),
-    tool: (words) =>
-      run(
-        [
-          `command -v ctr >/dev/null || ${refuse('drill runs the tools in the image of etcd with `ctr` of containerd, which is not installed. With another runtime, restore with `--member`.')}`,
-          `set --; [ ! -d ${quoted(member.dataFolder)} ] || set -- --mount ${quoted(mount)}`,
-          `${ctr} run --rm "$@" ${imageOf(pod)} "drill-$$-$(date +%s%N)" ${words.map(quoted).join(' ')} </dev/null`,
-        ],
-        { withinMs: toolWithinMs },
-      ),
-    controlPlane: {
-      stop: run([
-        ...hide(others),
-        ...awaitEnd(controlPlane, hostControlPlane, 'the control plane still runs'),
-      ]),
-      start: run(show(others)),
-      ready: run(awaitApiServer(folder)),
-    },
+    tool: (words) => run(runningTool(words, member, pod), { withinMs: toolWithinMs }),
+    ...(hasControlPlane && {
+      controlPlane: {
+        stop: run([
+          ...hide(others),
+          ...awaitEnd(controlPlane, hostControlPlane, 'the control plane still runs'),
+        ]),
+        start: run(show(others)),
+        ready: run(awaitApiServer(folder)),
+      },
+    }),
   };
+}
+
+/** Whether the host of this pod has the manifest of an API server, even one that drill has stopped. */
+export async function findControlPlane({ manifest }: StaticPod, shell: Shell): Promise<boolean> {
+  const listing = await runCommand(command(shell, [`ls -A ${quoted(posix.dirname(manifest))}`]));
+  return listing.split('\n').some((file) => file.replace(aside, '') === 'kube-apiserver.yaml');
+}
+
+const requireProgram = (program: string): string =>
+  `command -v ${program} >/dev/null || ${refuse(`${program} is not installed.`)}`;
+
+/** The kubelet runs every file whose name does not begin with a dot, so a copy keeps a pod running that drill has stopped. */
+function refuseStrays(folder: string): string[] {
+  const names = controlPlane.join('|');
+  // The label or the command of the pod.
+  const pattern = `^([^#]*component"?:| *-) *["']?(${names})["',]*[[:space:]]*$`;
+  const why =
+    'is a manifest of the control plane, which the kubelet runs whatever its name, so drill could not stop it. Move it out of that folder.';
+  return [
+    `for file in ${quoted(folder)}/*; do`,
+    `  case \${file##*/} in ${controlPlane.map((name) => `${name}.yaml`).join(' | ')}) continue ;; esac`,
+    `  [ ! -f "$file" ] || ! grep -qE ${quoted(pattern)} "$file" ||`,
+    `    { echo "$file" ${quoted(why)} >&2; exit 1; }`,
+    'done',
+  ];
+}
+
+const requireAdmin = [
+  requireProgram('kubectl'),
+  `[ -e ${adminConfig} ] ||`,
+  `  ${refuse(`${adminConfig} is missing, with which drill asks the API server of this host. Copy it from another control plane.`)}`,
+];
+
+/** Runs a program of the image of etcd. Most images of kubeadm lack `etcdutl`, so that may be one of the host. */
+function runningTool(
+  words: readonly string[],
+  { dataFolder }: MemberDescription,
+  pod: StaticPod,
+): string[] {
+  const mount = `type=bind,src=${dataFolder},dst=${dataFolder},options=rbind:rw`;
+  const inImage = (line: string): string =>
+    `${ctr} run --rm "$@" ${imageOf(pod)} "drill-$$-$(date +%s%N)" ${line} </dev/null`;
+  const line = words.map(quoted).join(' ');
+  const fromEither = [
+    `if ${inImage('etcdutl version')} >/dev/null 2>&1; then ${inImage(line)}`,
+    `elif command -v etcdutl >/dev/null; then ${line}`,
+    `else ${refuse("Neither the image of etcd nor the host has etcdutl. Install the one of the member's release in /usr/local/bin.")}; fi`,
+  ];
+  return [
+    `command -v ctr >/dev/null || ${refuse('drill runs the tools in the image of etcd with `ctr` of containerd, which is not installed. With another runtime, restore with `--member`.')}`,
+    `set --; [ ! -d ${quoted(dataFolder)} ] || set -- --mount ${quoted(mount)}`,
+    ...(words[0] === 'etcdutl' ? fromEither : [inImage(line)]),
+  ];
 }
 
 const hide = (manifests: readonly string[]): string[] =>
@@ -113,7 +167,7 @@ export const waitUntil = (condition: string, otherwise: string): string[] => [
 /** Asks the API server of this host, not a load balancer. A list at version 0 comes from its memory, the other one from etcd. */
 const awaitApiServer = (folder: string): string[] => [
   `setting() { sed -n "s/.*--$1=//p" ${quoted(`${folder}/kube-apiserver.yaml`)} | tr -d "\\"'"; }`,
-  `ask() { kubectl --kubeconfig /etc/kubernetes/admin.conf --server "https://$(setting advertise-address | sed '/:/s/.*/[&]/'):$(setting secure-port)" --request-timeout 5s get --raw "$1"; }`,
+  `ask() { kubectl --kubeconfig ${adminConfig} --server "https://$(setting advertise-address | sed '/:/s/.*/[&]/'):$(setting secure-port)" --request-timeout 5s get --raw "$1"; }`,
   `uids() { ask "/api/v1/namespaces$1" | grep -o '"uid":"[^"]*"' | sort | grep .; }`,
   ...waitUntil(
     `ask /readyz && stored=$(uids) && [ "$stored" = "$(uids '?resourceVersion=0')" ]`,

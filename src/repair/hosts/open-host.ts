@@ -13,7 +13,7 @@ import { DrillError } from '../../lib/errors.ts';
 import { type Shell, sshShell } from '../shell.ts';
 import { containerHost } from './container.ts';
 import type { Host } from './host.ts';
-import { kubeadmHost } from './kubeadm.ts';
+import { findControlPlane, kubeadmHost } from './kubeadm.ts';
 import { statefulPodHost } from './stateful-pod.ts';
 import { systemdHost } from './systemd.ts';
 
@@ -42,15 +42,18 @@ export async function openHost(
   const member = await describeMember(place, session);
   if (member.runner.kind === 'unit')
     requireReturn(member, await whyUnitNotReturn(session, member.runner, member.invocation));
-  return onHost(member, sshShell(place.host, session));
+  const shell = sshShell(place.host, session);
+  const hasControlPlane =
+    member.runner.kind === 'static-pod' && (await findControlPlane(member.runner, shell));
+  return onHost(member, shell, hasControlPlane);
 }
 
-export function onHost(member: MemberDescription, shell: Shell): Host {
+export function onHost(member: MemberDescription, shell: Shell, hasControlPlane: boolean): Host {
   const { runner } = member;
   if (!('host' in runner)) throw new Error(`${member.name} is not reached by the shell of a host`);
   return runner.kind === 'unit'
     ? systemdHost(member, runner, shell)
-    : kubeadmHost(member, runner, shell);
+    : kubeadmHost(member, runner, shell, hasControlPlane);
 }
 
 async function inContainer(

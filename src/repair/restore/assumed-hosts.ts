@@ -36,7 +36,7 @@ export function assumedSite({ name, peerUrls, host }: Server, { unit, dataFolder
         : { kind: 'unit', host, unit, workingFolder: '/' },
   };
   const shell = sshShell(host);
-  const usual = onHost(member, shell);
+  const usual = onHost(member, shell, unit === undefined);
   const check = command(shell, [
     ...(unit === undefined ? readManifest : readUnit(unit)),
     // One word on each line, so that `--data-dir=X`, `ETCD_DATA_DIR="X"` and `data-dir: X` look alike.

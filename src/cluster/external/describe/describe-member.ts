@@ -69,8 +69,12 @@ export function chooseMember(
       `No systemd unit or static pod on ${host} starts etcd. Install the member there, or name another host. For k3s and RKE2, use their own procedure.`,
     );
   const list = found.map((each) => `${runsAs(each)} (port ${portsOf(each.invocation)[0]})`);
+  const turnOff =
+    pods.length > 1
+      ? 'Move each copy of a manifest out of its folder, because the kubelet runs copies, too'
+      : 'Turn off a unit that is not in use with `systemctl mask --now UNIT`';
   throw new DrillError(
-    `drill cannot tell which etcd on ${host} is the member: ${list.join(', ')}. Turn off a unit that is not in use with \`systemctl mask --now UNIT\`, or name the member's client port or unit, as in \`--hosts ${host}/2379\`.`,
+    `drill cannot tell which etcd on ${host} is the member: ${list.join(', ')}. ${turnOff}, or name the member's client port or unit, as in \`--hosts ${host}/2379\`.`,
   );
 }
 
