@@ -9,6 +9,7 @@ export default command({
     'restore backups --on prod.yaml': 'Print the plan for the newest backup in a folder',
     'restore backups --on prod.yaml --yes': 'Restore it, or go on with an interrupted restore',
     'restore --on prod.yaml --undo': 'Show how to undo a restore, and what that drops',
+    'restore backups --prepare restore.db': 'Write a snapshot for the restore of Talos or k0s',
     'restore backup.db --member m1=http://10.0.0.1:2380=/var/lib/etcd --member m2=http://10.0.0.2:2380':
       'Print the plan for two hosts that drill cannot reach; this one runs m1',
   },
@@ -16,7 +17,7 @@ export default command({
     'With `--on`, drill restores members in systemd units, containers and static pods of kubeadm. For k3s and RKE2 it prints a script. Old data is moved aside, not deleted.',
   ],
   exitCodes: {
-    0: 'The plan or the script was printed, or the backup restored',
+    0: 'The plan or the script was printed, or the backup restored or prepared',
     1: 'The backup does not match its manifest, or the cluster does not serve it',
     2: 'The cluster was restored, but could not be compared with the backup',
     3: 'The backup is damaged, or the restore was refused or failed',
@@ -33,6 +34,10 @@ export default command({
       throw new DrillError(
         'Name the backup, or its folder: `drill restore FILE --on cluster.yaml`.',
       );
+    if (flags.prepare !== undefined) {
+      const { prepareRestore } = await import('./restore/prepare.ts');
+      return prepareRestore({ ...flags, file }, flags.prepare);
+    }
     if (flags.member.length > 0) return restoreOnThisHost({ ...flags, file });
     const { restoreOnCluster } = await import('./restore/on-cluster.ts');
     return restoreOnCluster({ ...flags, file });
@@ -44,15 +49,19 @@ function refuseConflicts(flags: GivenFlags): void {
     names.find((name) =>
       [flags[name]].flat().some((value) => value !== undefined && value !== false),
     );
+  const ofCluster = given('on', 'script', 'undo', 'id', 'abandon', 'output', 'data-dir', 'unit');
+  const ofMember = given('member', 'wal-dir', 'endpoints', 'token');
+  if (flags.prepare !== undefined && (ofCluster ?? ofMember))
+    throw new DrillError(
+      `\`--prepare\` only writes a file, and needs no cluster. Remove \`--${ofCluster ?? ofMember}\`.`,
+    );
   const byHand = flags.member.length > 0;
-  const other = byHand
-    ? given('on', 'script', 'undo', 'id', 'abandon', 'output', 'data-dir', 'unit')
-    : given('wal-dir', 'endpoints', 'etcdutl', 'etcd', 'token');
+  const other = byHand ? ofCluster : ofMember;
   if (other !== undefined)
     throw new DrillError(
       byHand
         ? `\`--${other}\` is for a restore of the whole cluster, and \`--member\` for one on this host. Remove one.`
-        : `\`--${other}\` needs \`--member\`. Without that, drill uses the settings and programs of the members.`,
+        : `\`--${other}\` needs \`--member\`. Without that, drill uses the settings of the members.`,
     );
   if (flags.script && flags.yes)
     throw new DrillError('`--script` prints the steps, and `--yes` performs them. Remove one.');

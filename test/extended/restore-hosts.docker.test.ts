@@ -144,9 +144,9 @@ test('a missing tool or a full disk is found before anything stops', async () =>
   const host = hosts.names[1] ?? '';
   const pid = () => onHost(host, 'systemctl show -p MainPID etcd');
   const before = await pid();
-  await onHost(host, 'mv /usr/bin/etcdutl /usr/bin/away');
-  const missing = await run(...restore, '--yes');
-  await onHost(host, 'mv /usr/bin/away /usr/bin/etcdutl');
+  await onHost(host, 'mv /usr/bin/etcd?tl /root');
+  const missing = await run(...restore, '--etcdutl', 'missing', '--yes');
+  await onHost(host, 'mv /root/etcd?tl /usr/bin');
   expect(missing).toMatchObject({
     exitCode: 3,
     stderr: expect.stringContaining(`${host}: etcdutl is not installed`),

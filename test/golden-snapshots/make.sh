@@ -2,7 +2,7 @@
 # Makes the snapshots of this folder with the etcd images at hand: `make.sh go:3.5.35 …`. Beside each
 # file lies what the etcd that wrote it says: its status, its keys (as etcdctl's JSON), and etcdutl's
 # view of the file. Each has compacted and deleted keys, a value of several pages, a lease, an alarm
-# and auth.
+# and auth. prepared.db.gz is 3.7.3.db.gz after `drill restore --prepare` with `--bump-revision 1000`.
 set -euo pipefail
 cd "$(dirname "$0")"
 for request in "$@"; do

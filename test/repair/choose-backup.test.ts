@@ -1,11 +1,11 @@
-import { mkdirSync, truncateSync } from 'node:fs';
+import { mkdirSync, truncateSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { Manifest } from '../../src/backup/take/manifest.ts';
 import { requireIntact } from '../../src/backup/take/verify-backup.ts';
 import { chooseBackup } from '../../src/repair/restore/choose-backup.ts';
 import { manifest } from '../fixtures/rehearsal.ts';
-import { temporaryFolder, written } from '../fixtures/snapshots.ts';
+import { goldenSnapshot, temporaryFolder, written } from '../fixtures/snapshots.ts';
 
 const nowMs = Date.parse('2026-02-01T00:00:00Z');
 const nameOf = (day: number): string => `etcd-202601${day}T000000000Z-r5.db`;
@@ -96,6 +96,16 @@ test('refuses if the keys fell by more than half within a week, unless it may wa
   expect(warnings).toEqual([expect.stringMatching(both)]);
   const later = backup(folder.path, 18, { keys: 3 });
   expect((await chooseBackup(folder.path, ['a'], { nowMs })).path).toBe(later);
+});
+
+test('a prepared file is passed over, unlike another snapshot', async () => {
+  using folder = temporaryFolder();
+  const newest = backup(folder.path, 10);
+  utimesSync(newest, 0, 0);
+  written(folder.path, goldenSnapshot('prepared'), 'restore.db');
+  expect((await chooseBackup(folder.path, [], { nowMs })).path).toBe(newest);
+  written(folder.path, goldenSnapshot(), 'restore.db');
+  await expect(chooseBackup(folder.path, [], { nowMs })).rejects.toThrow('no valid manifest');
 });
 
 test('a point in time is passed over', async () => {

@@ -195,6 +195,31 @@ ExecStart=${root}/bin/k3s \
   });
 });
 
+test('k3s restores a file that the script prepares, and nothing stops without it', async () => {
+  using temporary = temporaryFolder();
+  const root = temporary.path;
+  const backup = backupOf('k3s', { members: members.slice(0, 1), isRaw: true });
+  const { steps } = await rancherSteps('k3s', backup, undefined, 'drill restore backup.db');
+  mkdirSync(join(root, 'tmp'));
+  const text = scriptOf([], steps).join('\n').replaceAll('/var/lib/rancher', root);
+  const script = `export TMPDIR=${root}/tmp\n${text}`;
+  const k3s = `for word; do :; done; cat "\${word#*=}" >>${root}/log; ls ${root}/tmp >>${root}/log`;
+  expect(run(script, root, { k3s, drill: 'echo "prepared from $2" >"$4"' })).toEqual({
+    status: 0,
+    stderr: '',
+    calls: [
+      'ssh cp-1',
+      'systemctl stop k3s',
+      'ssh cp-1',
+      'ssh cp-1',
+      'prepared from backup.db',
+      'systemctl start k3s',
+    ],
+  });
+  expect(run(script, root, { k3s, drill: 'exit 3' })).toMatchObject({ status: 3, calls: [''] });
+  expect(readdirSync(join(root, 'tmp'))).toEqual([]);
+});
+
 test('a server of RKE2 without pgrep does not count as stopped', async () => {
   using temporary = temporaryFolder();
   const { steps } = await rancherSteps('rke2', backupOf('rke2'), undefined);
@@ -205,7 +230,7 @@ test('a server of RKE2 without pgrep does not count as stopped', async () => {
   );
 });
 
-test('k3s needs a complete snapshot', async () => {
+test('k3s needs a complete snapshot, unless the script prepares one', async () => {
   await expect(rancherSteps('k3s', backupOf('k3s', { isRaw: true }), undefined)).rejects.toThrow(
     'k3s restores no raw copy',
   );

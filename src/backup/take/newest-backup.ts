@@ -6,6 +6,7 @@ import { DrillError } from '../../lib/errors.ts';
 import { NoRoomToUnpack } from '../packed/unpack.ts';
 import { beginsLikeMeta } from '../snapshot/bolt/meta.ts';
 import { openSnapshot } from '../snapshot/open-snapshot.ts';
+import { isPrepared } from '../snapshot/prepared.ts';
 import { type KeptBackup, takenMs } from './backup-folder.ts';
 import { isWhole, type Manifest } from './manifest.ts';
 import { hasOtherHistory } from './other-history.ts';
@@ -150,7 +151,7 @@ export const isReadable = (path: string): Promise<boolean> =>
     () => false,
   );
 
-/** A snapshot that has no valid manifest, and may be newer than `newest`. An unpacked copy of `newest` does not count. */
+/** A snapshot that has no valid manifest, and may be newer than `newest`. A copy of `newest` and a prepared file do not count. */
 export async function newerWithoutManifest(
   folders: readonly string[],
   backups: readonly KeptBackup[],
@@ -160,7 +161,8 @@ export async function newerWithoutManifest(
     const isOther =
       backups.every((backup) => backup.path !== path) &&
       (await stat(path).catch(() => undefined))?.isFile();
-    if (isOther && (await mayBeSnapshot(path)) && (await mayBeNewer(path, newest))) return path;
+    if (!isOther || !(await mayBeSnapshot(path))) continue;
+    if ((await mayBeNewer(path, newest)) && !isPrepared(path)) return path;
   }
   return undefined;
 }

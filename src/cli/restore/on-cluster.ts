@@ -11,7 +11,7 @@ import { amount } from '../../lib/format.ts';
 import { fromHere } from '../../lib/from-here.ts';
 import { newLock } from '../../repair/lock.ts';
 import { checkHosts } from '../../repair/restore/check-hosts.ts';
-import { type Choice, chooseBackup } from '../../repair/restore/choose-backup.ts';
+import { type Choice, chooseBackup, namedBackup } from '../../repair/restore/choose-backup.ts';
 import { planRestore } from '../../repair/restore/plan.ts';
 import {
   clusterIdsOf,
@@ -34,6 +34,7 @@ import { readBump } from './read-bump.ts';
 import { type RestoreFlags, restoreFlags } from './restore-flags.ts';
 import { restoreScript, scriptWithoutHosts } from './scripts.ts';
 import { contentWarnings, planWarnings, shortPlan, warningsAbout } from './short-plan.ts';
+import { hereText, toolHere } from './tool-here.ts';
 import { goOnCommand, undoCommand, waysOut } from './ways-out.ts';
 
 /** `restore` without `--member`: restores the whole cluster, or prints the plan or the script. */
@@ -113,14 +114,15 @@ async function planOn(
   { flags, opened, prepare }: Planning,
 ): Promise<Restore> {
   const unfinished = flags.abandon ? undefined : unfinishedIn(survey);
-  const versions = await prepare(
+  const restorers = await prepare(
     { id: 'check', title: 'Check the hosts' },
     async () => {
       requireReach(survey, flags['old-cluster-stopped']);
-      return checkHosts(survey.sites, backup.summary, unfinished);
+      return checkHosts(survey.sites, backup.summary, unfinished, toolHere(flags));
     },
-    () => 'space, tools, folders',
+    (found) => `space, tools, folders${hereText(found)}`,
   );
+  const versions = [...restorers.values()].map(({ version }) => version);
   const plan = planRestore(backup, survey, versions, {
     bump: readBump(flags),
     newAddresses: flags['new-addresses'],
@@ -142,6 +144,7 @@ async function planOn(
     isVerified,
     survey,
     version: versions[0] ?? '',
+    restorers,
     lock: newLock('restore', flags['break-lock'], opened),
     access: accessOf(flags, dirname(backup.summary.path)),
   };
@@ -154,12 +157,11 @@ async function choose(
   unfinished: Plan | undefined,
 ): Promise<Choice> {
   const given = backupPath(flags.file);
-  const fileOf = (path: string): Choice => ({ path, read: (work) => work() });
-  if (!statSync(given, { throwIfNoEntry: false })?.isDirectory()) return fileOf(given);
+  if (!statSync(given, { throwIfNoEntry: false })?.isDirectory()) return namedBackup(given);
   if (unfinished === undefined) return chooseBackup(given, survey ? clusterIdsOf(survey) : []);
   const { backup } = unfinished;
   const own = (await backupsIfAny(given)).find(({ manifest }) => manifest.sha256 === backup.sha256);
-  if (own && !isForgotten(unfinished)) return fileOf(own.path);
+  if (own && !isForgotten(unfinished)) return namedBackup(own.path);
   throw new DrillError(
     [
       `Cannot begin another restore, because ${nameOf(unfinished)} is unfinished.`,

@@ -19,6 +19,7 @@ export const restoreFlags = {
   file: flag.argument('FILE|FOLDER', 'The backup, a folder for its newest one, or - for a pipe'),
   on: { ...on, help: 'Restore the cluster in this file of `drill attach --save`' },
   script: flag.switch('Print the steps as a shell script'),
+  prepare: flag.text('FILE', 'Write a snapshot with a raised revision, for another restore tool'),
   output: flag.text('DIR', 'Write the report to a new folder in DIR', { otherwise: 'reports' }),
   ...inGroup('After an earlier restore', {
     undo: flag.switch('Bring back the data from before a restore'),
@@ -41,6 +42,8 @@ export const restoreFlags = {
     ),
     'wal-dir': flag.list('NAME=WAL-DIR', 'Put the write-ahead log of a member into WAL-DIR'),
     endpoints: flag.text('HOST:PORT,...', 'Refuse to restore while the old cluster answers here'),
+  }),
+  ...inGroup('The tool on this machine', {
     etcdutl: flag.text('FILE', 'Restore with this etcdutl', {
       otherwise: 'from PATH, else Docker',
     }),

@@ -4,7 +4,7 @@ import { releaseOf } from '../../backup/restore/release-of.ts';
 import type { VerifiedBackup } from '../../backup/take/verify-backup.ts';
 import type { Rancher } from '../../cluster/external/rancher.ts';
 import { Unreachable } from '../../cluster/external/ssh.ts';
-import { quoted } from '../../lib/advice.ts';
+import { advice, quoted } from '../../lib/advice.ts';
 import { DrillError } from '../../lib/errors.ts';
 import { newLock } from '../../repair/lock.ts';
 import { assumedSite } from '../../repair/restore/assumed-hosts.ts';
@@ -18,10 +18,11 @@ import type { Survey } from '../../repair/restore/survey.ts';
 import { scriptOf } from '../../repair/script.ts';
 import { programShell } from '../../repair/shell.ts';
 import { command, type Step } from '../../repair/step.ts';
+import { commandLine } from '../command-line.ts';
 import { accessOf } from './open-cluster.ts';
 import { quotaLines, sourceLines } from './plan-lines.ts';
 import { readBump } from './read-bump.ts';
-import { onlyForScripts, type RestoreFlags } from './restore-flags.ts';
+import { onlyForScripts, type RestoreFlags, restoreFlags } from './restore-flags.ts';
 import { backupWarnings, leftRunning, warningsAbout } from './short-plan.ts';
 
 /** The steps of a restore, with the checks that drill does for its plan. */
@@ -67,20 +68,32 @@ const ownRestores = {
   Talos: 'with `talosctl bootstrap --recover-from`: follow "Disaster Recovery"',
 };
 
-function refuseOwnRestore({ summary: { kubernetes, isRaw } }: VerifiedBackup): void {
+function prepareFirst(path: string, isRaw = false): string {
+  const prepare = isRaw
+    ? advice`restore ${path} --prepare restore.db --skip-hash-check`
+    : advice`restore ${path} --prepare restore.db`;
+  return ` That does not raise the revision, so give it the file that ${prepare} writes.`;
+}
+
+function refuseOwnRestore({ summary: { kubernetes, path, isRaw } }: VerifiedBackup): void {
   const owner = kubernetes?.otherOwner;
   if (owner !== undefined && owner !== 'service')
     throw new DrillError(
-      `This backup is of ${owner}, which restores it ${ownRestores[owner]} in its documentation.${isRaw && owner === 'Talos' ? ' A raw copy also needs `--recover-skip-hash-check`.' : ''}`,
+      `This backup is of ${owner}, which restores it ${ownRestores[owner]} in its documentation.${owner === 'Talos' ? prepareFirst(path, isRaw) : ''}`,
     );
 }
 
-async function rancherScript(program: Rancher, backup: VerifiedBackup, { on, yes }: RestoreFlags) {
-  if (yes)
+async function rancherScript(program: Rancher, backup: VerifiedBackup, flags: RestoreFlags) {
+  if (flags.yes)
     throw new DrillError(
       `drill does not restore ${program} itself. Run again with \`--script\` instead of \`--yes\`, and read the script before you run it.`,
     );
-  const { steps, warnings } = await rancherSteps(program, backup, on);
+  const { steps, warnings } = await rancherSteps(
+    program,
+    backup,
+    flags.on,
+    prepareCommand(backup, flags),
+  );
   const quota = quotaLines(
     backup.summary,
     (bytes) =>
@@ -88,6 +101,20 @@ async function rancherScript(program: Rancher, backup: VerifiedBackup, { on, yes
   );
   const all = [...backupWarnings(backup), ...leftRunning(backup), ...quota, ...warnings];
   return withHead(backup, all, [onlyKnown], steps);
+}
+
+/** Lacks only `--prepare FILE`. Undefined if the revision is to stay. */
+function prepareCommand({ summary }: VerifiedBackup, flags: RestoreFlags): string | undefined {
+  const { etcdutl, etcd, 'skip-hash-check': skipHashCheck } = flags;
+  const bump = readBump(flags);
+  if (bump === 0) return undefined;
+  return commandLine('restore', restoreFlags, {
+    file: summary.path,
+    ...(etcdutl && { etcdutl }),
+    ...(etcd && { etcd }),
+    ...(bump && { 'bump-revision': bump }),
+    'skip-hash-check': skipHashCheck,
+  });
 }
 
 /** Even the certificates of a cluster file may be on a host. */
@@ -128,6 +155,7 @@ async function assumedScript(
     backup,
     survey,
     version,
+    restorers: new Map(),
     lock: newLock('restore', flags['break-lock'], new AsyncDisposableStack()),
     verification: Promise.resolve({ backup }),
     isVerified: true,

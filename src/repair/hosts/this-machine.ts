@@ -20,7 +20,7 @@ interface ToolUse {
 const fileName = 'snapshot.db';
 
 /** A member on this machine, which drill neither stops nor starts. Its commands run as the user of drill. */
-export function thisMachine(member: LocalMember, use: ToolUse): NearHost {
+export function thisMachine(member: Omit<LocalMember, 'peerUrls'>, use: ToolUse): NearHost {
   const { name, dataDir, walDir = `${dataDir}/member/wal` } = member;
   const { tool, backup } = use;
   return {
@@ -55,7 +55,7 @@ async function runInstalled(
 
 async function runInImage(
   command: readonly [string, ...string[]],
-  { name, dataDir }: LocalMember,
+  { name, dataDir }: Pick<LocalMember, 'name' | 'dataDir'>,
   { tool, backup, signal }: ToolUse & { readonly tool: { readonly kind: 'image' } },
 ): Promise<string> {
   const { path, copy } = backup;

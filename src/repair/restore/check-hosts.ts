@@ -1,13 +1,12 @@
 import minorOf from 'semver/functions/minor.js';
 import type { PeekedSnapshot } from '../../backup/snapshot/open-snapshot.ts';
 import { refuseNewer } from '../../backup/snapshot/refuse-newer.ts';
-import { restoreTool } from '../../etcd/restore-tool.ts';
 import { allSettled } from '../../lib/all-settled.ts';
 import { DrillError } from '../../lib/errors.ts';
 import { listed } from '../../lib/listed.ts';
 import { spaceCheckOf, startChecksOf } from '../host-checks.ts';
-import type { Host } from '../hosts/host.ts';
 import { type Command, runCommand } from '../step.ts';
+import { type FindHere, findRestorer, type Restorer } from './find-restorer.ts';
 import { stateOf } from './member-state.ts';
 import type { Plan } from './state.ts';
 import type { Site } from './survey.ts';
@@ -21,41 +20,25 @@ export function checksOf(site: Site, { sizeBytes }: PeekedSnapshot, unfinished?:
   return [...startChecksOf(site.host), ...(isStaged ? [] : [space])];
 }
 
-/** Checks every host, and returns the versions of the programs that restore there. Throws a `DrillError`. */
+/** Checks every host, and returns the program that restores each member, by its name. Throws a `DrillError`. */
 export async function checkHosts(
   sites: readonly Site[],
   summary: PeekedSnapshot,
   unfinished: Plan | undefined,
-): Promise<string[]> {
-  const versions = await allSettled(
+  findHere?: FindHere,
+): Promise<Map<string, Restorer>> {
+  const restorers = await allSettled(
     sites.map(async (site) => {
       for (const check of checksOf(site, summary, unfinished)) await runCommand(check);
-      return toolVersion(site.host);
+      return [site.name, await findRestorer(site.host, findHere)] as const;
     }),
   );
+  const versions = restorers.map(([, { version }]) => version);
   if (new Set(versions.map((version) => minorOf(version))).size > 1)
     throw new DrillError(
       `The members have etcd ${listed([...new Set(versions)])}. A new cluster needs one minor version: install the same on every host.`,
     );
   for (const version of versions)
     refuseNewer(summary, version, (wanted) => `Install ${wanted} on the hosts.`);
-  return versions;
-}
-
-async function toolVersion(host: Host): Promise<string> {
-  const ask = async (words: [string, string]): Promise<string> => {
-    const said = await runCommand({ ...host.tool(words), withinMs: 60_000 });
-    const [, version] = /^etcd\w* version: (\d+\.\d+\.\d+)/im.exec(said) ?? [];
-    if (version !== undefined) return version;
-    throw new DrillError(
-      `\`${words.join(' ')}\` of ${host.member.name} said "${said.trim()}", which is no version. Install etcd and its tools there.`,
-    );
-  };
-  const ofEtcd = await ask([host.member.program, '--version']);
-  const { program } = restoreTool(ofEtcd, {});
-  const ofTool = await ask([program, 'version']);
-  if (minorOf(ofTool) === minorOf(ofEtcd)) return ofTool;
-  throw new DrillError(
-    `${host.member.name} has etcd ${ofEtcd}, but ${program} ${ofTool}. Install the ${program} of the same release beside etcd.`,
-  );
+  return new Map(restorers);
 }

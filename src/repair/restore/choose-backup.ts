@@ -13,6 +13,8 @@ export interface Choice {
   read<T>(work: () => Promise<T>): Promise<T>;
 }
 
+export const namedBackup = (path: string): Choice => ({ path, read: (work) => work() });
+
 interface ChoiceOptions {
   readonly nowMs?: number;
   /** For a command that changes nothing: it takes a backup with far fewer keys than before, and warns. */

@@ -1,5 +1,5 @@
 import { initialCluster, type PlannedMember } from '../../backup/restore/planned-member.ts';
-import { restoreArguments, restoreTool } from '../../etcd/restore-tool.ts';
+import { restoreArguments, type RestoreTool, restoreTool } from '../../etcd/restore-tool.ts';
 import { type Folders, hasSeparateLog, ownerOf } from '../data-folder.ts';
 import type { DataHost } from '../hosts/data-host.ts';
 import type { Command } from '../step.ts';
@@ -21,18 +21,20 @@ export interface NewCluster {
   readonly isRaw?: boolean | undefined;
   /** Of the tool. */
   readonly version: string;
+  /** Default: the usual one of that version. */
+  readonly program?: RestoreTool['program'];
 }
 
 /** Runs the restore tool, which finds the backup at `backupPath`. */
 export function restoring(
   host: DataHost,
-  { members, token, bump, isRaw, version }: NewCluster,
+  { members, token, bump, isRaw, version, program }: NewCluster,
   backupPath: string,
   attempt: string,
 ): Command {
   const { name, dataFolder } = host.member;
   return host.tool([
-    restoreTool(version, {}).program,
+    program ?? restoreTool(version, {}).program,
     ...restoreArguments({
       snapshot: backupPath,
       name,

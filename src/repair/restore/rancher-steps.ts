@@ -22,16 +22,18 @@ type RancherServer = Server<Awaited<ReturnType<typeof readRancher>>>;
 
 /**
  * How to restore a cluster of k3s or RKE2, which do it themselves: one server restores the backup and forgets the
- * others, and these join it again. drill only prints these steps.
+ * others, and these join it again. drill only prints these steps. `prepare` is a command of `drill restore` that only
+ * lacks `--prepare`; without it, the revision goes back.
  */
 export async function rancherSteps(
   program: Rancher,
   backup: VerifiedBackup,
   file: string | undefined,
+  prepare?: string,
 ): Promise<{ steps: Step[]; warnings: string[] }> {
-  if (backup.summary.isRaw)
+  if (backup.summary.isRaw && prepare === undefined)
     throw new DrillError(
-      `${program} restores no raw copy of a database. Run \`${program} server --cluster-reset\` on a server that still has its data, which needs no backup.`,
+      `${program} restores no raw copy of a database. Leave out \`--bump-revision 0\`, or run \`${program} server --cluster-reset\` on a server that still has its data, which needs no backup.`,
     );
   const found = await findServers(backup, file, (host) => ask(program, host));
   // The others join the first one.
@@ -39,12 +41,14 @@ export async function rancherSteps(
     (a, b) => Number(a.told?.joins ?? true) - Number(b.told?.joins ?? true),
   );
   const id = randomUUID().slice(0, 8);
+  const snapshot = prepare === undefined ? backup.summary : prepared;
   const steps = [
+    ...(prepare === undefined ? [] : [prepareStep(prepare)]),
     stopStep(program, servers),
     ...servers.map((server, index) =>
-      index === 0 ? resetStep(program, server, backup.summary, id) : joinStep(program, server, id),
+      index === 0 ? resetStep(program, server, snapshot, id) : joinStep(program, server, id),
     ),
-    agentsStep(program),
+    ...(prepare === undefined ? [agentsStep(program)] : []),
   ];
   const doubts = servers.flatMap(({ host, told }) =>
     told?.doubt
@@ -63,6 +67,28 @@ async function ask(program: Rancher, host: string): ReturnType<typeof readRanche
     return { joins: true, doubt: error.message };
   }
 }
+
+const prepared: SnapshotSource = { path: '/dev/fd/3' };
+
+/** The script prepares the file itself, because each run needs a higher revision. */
+const prepareStep = (prepare: string): Step => ({
+  id: 'prepare',
+  title: 'Prepare a snapshot with a raised revision',
+  notes: [
+    `It has every secret of the cluster, so it is deleted at once, and stays open as ${prepared.path}.`,
+  ],
+  commands: [
+    [
+      command(programShell('this machine', ['sh']), [
+        'work=$(mktemp -d)',
+        `trap 'rm -rf "$work"' EXIT`,
+        `${prepare} --prepare "$work/prepared.db" >/dev/null`,
+        'exec 3<"$work/prepared.db"',
+        'rm -r "$work"',
+      ]),
+    ],
+  ],
+});
 
 function stopStep(program: Rancher, servers: readonly RancherServer[]): Step {
   // The service of RKE2 leaves its static pods running, without a kubelet that would start them again.

@@ -17,6 +17,7 @@ import { isTimeout } from '../../lib/wait.ts';
 import { lockStep, type RepairLock, underLock } from '../lock.ts';
 import { refuse } from '../shell.ts';
 import type { Step, StepResult } from '../step.ts';
+import type { Restorer } from './find-restorer.ts';
 import { plansIn } from './progress.ts';
 import { type Plan, stateFolder } from './state.ts';
 import type { Site, Survey } from './survey.ts';
@@ -51,6 +52,8 @@ export interface Restore extends Planned {
   readonly isVerified: boolean;
   /** Of the programs that restore. */
   readonly version: string;
+  /** By the names of the members. Empty for a script that was written without a look at the hosts. */
+  readonly restorers: ReadonlyMap<string, Restorer>;
 }
 
 /**

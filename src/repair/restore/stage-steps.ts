@@ -3,6 +3,7 @@ import { DrillError } from '../../lib/errors.ts';
 import { nameList } from '../../lib/listed.ts';
 import { underLock } from '../lock.ts';
 import { type Command, CannotGoOn, runCommand, type Step } from '../step.ts';
+import { assumedRestorer } from './find-restorer.ts';
 import { isBegun } from './progress.ts';
 import type { Restore } from './shared-steps.ts';
 import { staging } from './stage.ts';
@@ -11,9 +12,12 @@ import type { Site } from './survey.ts';
 
 /** Restores the backup beside the data of these members, while it is being verified. Only a verified backup is kept. */
 export function stageSteps(sites: readonly Site[], restore: Restore): Step[] {
-  const { plan, survey, backup, verification, version, lock } = restore;
+  const { plan, survey, backup, verification, version, restorers, lock } = restore;
   const { summary } = backup;
-  const stagings = sites.map(({ host }) => staging(host, { plan, summary, version, lock }));
+  const stagings = sites.map(({ name, host }) => {
+    const restorer = restorers.get(name) ?? assumedRestorer(host.member, version);
+    return staging(host, { plan, summary, restorer, lock });
+  });
   const ifFailed = async (): Promise<void> => {
     // The copies may have filled the disk of a running member.
     await tryAll(stagings.map(({ discard }) => discard));

@@ -1,7 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import type { PeekedSnapshot } from '../../backup/snapshot/open-snapshot.ts';
 import { hashBytes } from '../../backup/snapshot/snapshot-file.ts';
-import { restoreTool } from '../../etcd/restore-tool.ts';
 import { quoted } from '../../lib/advice.ts';
 import type { Folders } from '../data-folder.ts';
 import { type Host, toolWithinMs } from '../hosts/host.ts';
@@ -10,14 +9,15 @@ import { refuse } from '../shell.ts';
 import { type Command, command } from '../step.ts';
 import { when } from '../stores.ts';
 import { keeping, restoring, swapping } from './data-commands.ts';
+import type { Restorer } from './find-restorer.ts';
 import { canMove, moves, removingCopies } from './moves.ts';
+import { restoringFromHere } from './stage-from-here.ts';
 import { isMarked, marking, type Plan, stateFolder, tokenOf } from './state.ts';
 
 export interface Staging {
   readonly plan: Plan;
   readonly summary: PeekedSnapshot;
-  /** Of the programs that restore. */
-  readonly version: string;
+  readonly restorer: Restorer;
   readonly lock: RepairLock;
 }
 
@@ -31,33 +31,48 @@ export interface StagingCommands {
   readonly discard: Command;
 }
 
-export function staging(host: Host, { plan, summary, version, lock }: Staging): StagingCommands {
-  const { member, files } = host;
+export function staging(host: Host, request: Staging): StagingCommands {
+  const { member } = host;
+  const { plan, summary, restorer, lock } = request;
   // Each attempt has a folder of its own, because the tool of a killed drill may still write.
   const attempt = `${stateFolder(plan)}/attempt-${randomUUID().slice(0, 8)}`;
-  const copy = `${member.dataFolder}/${attempt}/backup.db`;
-  const { program } = restoreTool(version, {});
-  const cluster = { ...plan, token: tokenOf(plan), isRaw: summary.isRaw, version };
-  const restore = restoring(host, cluster, copy, attempt);
-  // The tool logs a page even if all is well.
-  const quietly = `said=$({\n${restore.script}\n} 2>&1) || { echo "$said" >&2; exit 1; }`;
   const isNeeded = `! ${isMarked(plan, 'placed')} && ! { ${canMove(moves.place, member, plan)}; }`;
+  const checkCopy = restorer.here ? [] : requireSame(summary, attempt);
   return {
     prepare: [
       underLock(lock, host, beginning(member, plan, attempt)),
-      command(files, [`cat >${quoted(copy)}`], {
-        input: summary,
-        withinMs: toolWithinMs,
-        doing: 'copying',
-      }),
-      { ...restore, script: quietly, doing: `running ${program}` },
+      ...making(host, request, attempt),
     ],
     keep: underLock(lock, host, [
-      ...when(isNeeded, [...requireSame(summary, attempt), ...keeping(member, plan, attempt)]),
+      ...when(isNeeded, [...checkCopy, ...keeping(member, plan, attempt)]),
       `rm -rf ${attempt}`,
     ]),
     discard: underLock(lock, host, [`rm -rf ${attempt}`]),
   };
+}
+
+/** The commands that leave the result of the tool in the folder of the attempt. */
+function making(host: Host, { plan, summary, restorer }: Staging, attempt: string): Command[] {
+  const { member, files } = host;
+  const { program, version, here: tool } = restorer;
+  const cluster = { ...plan, token: tokenOf(plan), isRaw: summary.isRaw, program, version };
+  const folder = `${member.dataFolder}/${attempt}`;
+  if (tool) {
+    const restore = { backup: summary, cluster, name: member.name, tool };
+    return [restoringFromHere(host, restore, `${folder}/data/member`)];
+  }
+  const copy = `${folder}/backup.db`;
+  const restore = restoring(host, cluster, copy, attempt);
+  // The tool logs a page even if all is well.
+  const quietly = `said=$({\n${restore.script}\n} 2>&1) || { echo "$said" >&2; exit 1; }`;
+  return [
+    command(files, [`cat >${quoted(copy)}`], {
+      input: summary,
+      withinMs: toolWithinMs,
+      doing: 'copying',
+    }),
+    { ...restore, script: quietly, doing: `running ${program}` },
+  ];
 }
 
 /** The command that moves the data of a stopped member aside, and its staged data into that place. */

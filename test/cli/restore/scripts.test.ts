@@ -68,7 +68,10 @@ test.each([
     ['x.db', '--on', 'a.yaml', '--member', 'm1=http://a:2380=/x'],
     '`--on` is for a restore of the whole cluster',
   ],
-  [['x.db', '--on', 'a.yaml', '--etcdutl', 'x'], '`--etcdutl` needs `--member`'],
+  [['x.db', '--on', 'a.yaml', '--token', 'x'], '`--token` needs `--member`'],
+  [['x.db', '--on', 'a.yaml', '--prepare', 'y.db'], 'needs no cluster. Remove `--on`'],
+  [['x.db', '--prepare', 'y.db', '--bump-revision', '0'], 'restore the backup as it is'],
+  [['x.db', '--prepare', 'package.json'], 'package.json exists'],
   [['x.db', '--on', 'a.yaml', '--script', '--yes'], '`--script` prints the steps'],
   [['--undo'], '`--undo` needs `--on FILE`'],
   [['--on', 'a.yaml'], 'Name the backup, or its folder'],
@@ -91,7 +94,7 @@ test('leaves OpenShift to its own script', async () => {
 });
 
 // github.com/siderolabs/talos/issues/9075
-test('a raw copy of a database of Talos needs another flag there', async () => {
+test('a raw copy of a database of Talos is prepared for its own restore', async () => {
   using temporary = temporaryFolder();
   const [kubeadm, talos] = [
     '/registry/configmaps/kube-system/kubeadm-config',
@@ -107,6 +110,6 @@ test('a raw copy of a database of Talos needs another flag there', async () => {
   }, ofKubeadm());
   const raw = written(temporary.path, snapshot.subarray(0, -32), 'db');
   expect((await drillHere(['restore', raw, '--skip-hash-check'])).stderr).toMatch(
-    /`talosctl bootstrap --recover-from`.*A raw copy also needs `--recover-skip-hash-check`/s,
+    /`talosctl bootstrap --recover-from`.*db --prepare restore.db --skip-hash-check`/s,
   );
 });

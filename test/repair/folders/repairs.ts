@@ -61,7 +61,16 @@ export async function restore(
     verification: flags.verification ?? Promise.resolve({ backup }),
     isVerified: !flags.verification,
   };
-  const steps = restoreSteps({ plan, backup, ...verified, survey, version: '3.6.0', access, lock });
+  const steps = restoreSteps({
+    plan,
+    backup,
+    ...verified,
+    survey,
+    version: '3.6.0',
+    restorers: new Map(),
+    access,
+    lock,
+  });
   return { id: plan.id, steps, commands: commandsOf(steps) };
 }
 
