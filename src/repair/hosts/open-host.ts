@@ -48,7 +48,7 @@ export async function openHost(
   return onHost(member, shell, hasControlPlane);
 }
 
-export function onHost(member: MemberDescription, shell: Shell, hasControlPlane: boolean): Host {
+export function onHost(member: MemberDescription, shell: Shell, hasControlPlane = false): Host {
   const { runner } = member;
   if (!('host' in runner)) throw new Error(`${member.name} is not reached by the shell of a host`);
   return runner.kind === 'unit'
