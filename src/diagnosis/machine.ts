@@ -1,8 +1,9 @@
 import type { MemberInfo } from '../etcd/admin-answers.ts';
+import type { EtcdTarget } from '../etcd/client.ts';
 import type { MachineFacts } from './state.ts';
 
 /** The host or container of a member, while drill has it open. */
-export interface Machine extends MachineFacts, AsyncDisposable {
+export interface Machine extends MachineFacts, Pick<EtcdTarget, 'askMetrics'>, AsyncDisposable {
   /** Since the start of its container or service; undefined if it has no CPU limit. */
   readCpu(): Promise<CpuPeriods | undefined>;
 }

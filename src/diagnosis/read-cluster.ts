@@ -113,13 +113,14 @@ async function observe(
       return typeof machine === 'object' ? opened.use(machine) : machine;
     }),
   );
+  const metered = withMetricsOf(machines, roster);
   const [settings, { state, members }] = await Promise.all([
     Promise.all(seats.map(async (seat, at) => isFound(seat) && readSettings(seat, machines[at]))),
-    watchMs > 0 ? watch(roster, watchMs, machines) : glance(roster, listens, whyUnwatched),
+    watchMs > 0 ? watch(metered, watchMs, machines) : glance(metered, listens, whyUnwatched),
   ]);
   const missesOne = silent(state).length > 0;
   const traffic = await Promise.all(
-    seats.map(async ({ target }) => missesOne && readTraffic(target)),
+    metered.seats.map(async ({ target }) => missesOne && readTraffic(target)),
   );
   const forgotten = seats.flatMap(({ info, isForgotten }) => (isForgotten ? info.id : []));
   return {
@@ -143,6 +144,16 @@ async function observe(
 }
 
 type Machines = readonly Awaited<ReturnType<FindMachine>>[];
+
+/** While the machines are open, they lead to metrics that the client ports do not serve. */
+const withMetricsOf = (machines: Machines, roster: Roster): Roster => ({
+  ...roster,
+  seats: roster.seats.map((seat, at) => {
+    const machine = machines[at];
+    if (typeof machine !== 'object') return seat;
+    return { ...seat, target: { ...seat.target, askMetrics: machine.askMetrics } };
+  }),
+});
 
 const withoutMachine = { unread: because.unreadMachine, scripted: because.scripted };
 

@@ -4,6 +4,7 @@ import { authorizedCall } from './authorized-call.ts';
 import type { CallEnd } from './call.ts';
 import { classify } from './classify.ts';
 import { openConnection, type Connection, type Tls } from './connection.ts';
+import type { HttpAnswer } from './get-http.ts';
 import { encodeRequest } from './requests.ts';
 import { decodeResult } from './results.ts';
 import { openWatch, type WatchHandle, type WatchOptions } from './watch.ts';
@@ -19,6 +20,8 @@ export interface EtcdTarget {
   readonly credentials?: Credentials;
   /** The flags with which a command of drill found it, without the user: commands in messages repeat them. */
   readonly flags?: readonly string[];
+  /** Set if its client port serves no metrics, and there is another way to them. */
+  readonly askMetrics?: (() => Promise<HttpAnswer>) | undefined;
   /** If only pods reach it: the words before and after a command of `etcdctl` that is recommended. */
   readonly inPod?: { readonly exec: readonly string[]; readonly login: readonly string[] };
 }

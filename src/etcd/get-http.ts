@@ -1,8 +1,7 @@
 import { type IncomingHttpHeaders, get as getPlain } from 'node:http';
 import { get as getSecure } from 'node:https';
 import { text } from 'node:stream/consumers';
-import type { EtcdTarget } from './client.ts';
-import { socketPath, tlsTo } from './connection.ts';
+import { socketPath, type Tls, tlsTo } from './connection.ts';
 import { routeTo } from './route.ts';
 
 export interface HttpAnswer {
@@ -13,7 +12,7 @@ export interface HttpAnswer {
 
 /** Reads what no gRPC call returns from a member's client port: `/metrics`, `/version`. */
 export function getHttp(
-  { address, tls }: Pick<EtcdTarget, 'address' | 'tls'>,
+  { address, tls }: { readonly address: string; readonly tls?: Tls },
   path: string,
   withinMs: number,
 ): Promise<HttpAnswer> {

@@ -12,13 +12,14 @@ export interface Reading {
 
 const answersWithinMs = 5000;
 
-/** Undefined if the member does not answer, or serves its metrics at another port. */
+/** Undefined if the member does not answer, or serves its metrics where drill cannot read them. */
 export async function readMetrics(
-  target: Pick<EtcdTarget, 'address' | 'tls'>,
+  target: Pick<EtcdTarget, 'address' | 'tls' | 'askMetrics'>,
 ): Promise<Reading | undefined> {
   const askedAtMs = Date.now();
   try {
-    const { status, headers, body } = await getHttp(target, '/metrics', answersWithinMs);
+    const { status, headers, body } = await (target.askMetrics?.() ??
+      getHttp(target, '/metrics', answersWithinMs));
     if (status !== 200) return undefined;
     const clockAheadMs = clockAhead(headers.date, askedAtMs, Date.now());
     return {

@@ -10,6 +10,7 @@ import { remarksOn } from './data-files.ts';
 import { inspectMember } from './find-containers.ts';
 import { pidOf } from './describe-host.ts';
 import { editedIdentity, readHostEtcd } from './host-etcd.ts';
+import { metricsOnHost } from './host-metrics.ts';
 import type { HostEtcd } from './host-process.ts';
 import { isK3s } from './host-service.ts';
 import { urlFlags } from '../../diagnosis/read-command-line.ts';
@@ -188,6 +189,7 @@ async function onHost(
       ...(await joiningOf(etcd, info, (script) => session.must(script))),
       // The flags of k3s are not for its etcd, whose file it writes after its own start.
       ...(isK3s(etcd) && { flags: [], fileChangedAtMs: 0 }),
+      askMetrics: metricsOnHost(session, etcd.invocation),
       readCpu: async () => periodsIn((await session.run(cpuStatOf(pidOf(etcd)))).stdout),
       [Symbol.asyncDispose]: () => session[Symbol.asyncDispose](),
     };
