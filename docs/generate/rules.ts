@@ -6,6 +6,7 @@ import { code, table } from './markdown.ts';
 const provided: Partial<Record<Need, string>> = {
   watch: 'no `--quick`',
   machine: '`--on`',
+  repairs: '`--on`',
   backups: '`--backup`',
 };
 

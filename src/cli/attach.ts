@@ -18,11 +18,13 @@ import { askForAccess } from '../etcd/read-access.ts';
 import { faultKinds } from '../faults/registry.ts';
 import { quoted } from '../lib/advice.ts';
 import { amount, visible } from '../lib/format.ts';
+import { beginRepairChecks, repairsFor } from '../repair/check-repairs.ts';
 import { drillsFor } from '../run/external-drills.ts';
 import { accessFlags } from './access.ts';
 import { findNamed } from './attach/named-cluster.ts';
 import { outageLines } from './attach/outage-lines.ts';
-import { podLines } from './attach/pod-lines.ts';
+import { repairLines } from './attach/repair-lines.ts';
+import { roleLines } from './attach/role-lines.ts';
 import { tableOf } from './attach/table.ts';
 import { command } from './command.ts';
 import { loginOf } from './diagnose/login.ts';
@@ -99,6 +101,7 @@ interface Examined {
 }
 
 async function printRunning(given: Flags, { places }: Found): Promise<Examined> {
+  const repairChecks = places.some(machineName) ? beginRepairChecks(places) : undefined;
   const members = await surveyPlaces(places, loginFor(given));
   const drills = await drillsFor(members);
   const obstacle = await whyNotWrite(members, loginFor(given));
@@ -106,7 +109,8 @@ async function printRunning(given: Flags, { places }: Found): Promise<Examined> 
   print([
     ...describe(members),
     ...possible(members, drills),
-    ...podLines(members),
+    ...repairLines(repairsFor(places), await repairChecks?.()),
+    ...roleLines(members),
     ...(lacksRoot ? ['', withoutRoot] : []),
     ...(obstacle === undefined ? [] : ['', `No drill runs at the moment. ${obstacle}`]),
   ]);

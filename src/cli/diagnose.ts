@@ -1,3 +1,4 @@
+import { machineName } from '../cluster/external/identify-members.ts';
 import { machinesIn } from '../cluster/external/machines.ts';
 import { outageOf, readAttendance, showsOutage } from '../cluster/external/read-attendance.ts';
 import { ifBroken } from '../etcd/broken-cluster.ts';
@@ -21,6 +22,7 @@ import { readV2Keys } from '../diagnosis/upgrade/read-v2-keys.ts';
 import { DrillError, type ExitCode, exitCode, ifForUser } from '../lib/errors.ts';
 import { nameList } from '../lib/listed.ts';
 import { visible } from '../lib/format.ts';
+import { beginRepairChecks } from '../repair/check-repairs.ts';
 import { accessFlags, on, readPlaces, readTargets } from './access.ts';
 import { command, json } from './command.ts';
 import { brokenText, diagnosisText } from './diagnose/diagnosis-text.ts';
@@ -61,7 +63,7 @@ export default command({
   flags,
   examples: {
     'diagnose --endpoints 10.0.0.1:2379': 'Ask what is wrong with a cluster, and what to do',
-    'diagnose --on staging.yaml --verbose': 'Also read flags, limits, and why members are down',
+    'diagnose --on staging.yaml --verbose': 'Also check the hosts, and whether repairs would work',
     'diagnose --endpoints 10.0.0.1:2379 --save state.json': 'Save what somebody else should judge',
   },
   notes: [
@@ -117,6 +119,7 @@ async function examineFile(
   given: Flags,
 ): Promise<ClusterState | Diagnosis> {
   const places = await readPlaces(given, process.env);
+  const repairChecks = places.some(machineName) ? beginRepairChecks(places) : undefined;
   const [state, attendance, disks] = await Promise.all([
     read(named, given).catch(ifForUser),
     readAttendance(places),
@@ -138,6 +141,7 @@ async function examineFile(
   if (outage.alone.length > 0 && !outage.hasQuorum) return diagnoseOutage(outage);
   return {
     ...state,
+    ...(repairChecks && { repairs: { value: await repairChecks() } }),
     ...(disks.length > 0 && { disks }),
     ...(outage.silent.length > 0 && { silentMembers: outage.silent }),
   };

@@ -8,6 +8,7 @@ export default command({
   examples: {
     'restore backups --on prod.yaml': 'Print the plan for the newest backup in a folder',
     'restore backups --on prod.yaml --yes': 'Restore it, or go on with an interrupted restore',
+    'restore backups --on prod.yaml --stage-only --yes': 'Prove that the hosts can restore it',
     'restore --on prod.yaml --undo': 'Show how to undo a restore, and what that drops',
     'restore backups --prepare restore.db': 'Write a snapshot for the restore of Talos or k0s',
     'restore backup.db --member m1=http://10.0.0.1:2380=/var/lib/etcd --member m2=http://10.0.0.2:2380':
@@ -17,12 +18,13 @@ export default command({
     'With `--on`, drill restores members in systemd units, containers and static pods of kubeadm. For k3s and RKE2 it prints a script. Old data is moved aside, not deleted.',
   ],
   exitCodes: {
-    0: 'The plan or the script was printed, or the backup restored or prepared',
+    0: 'The plan or the script was printed, or the backup restored, staged or prepared',
     1: 'The backup does not match its manifest, or the cluster does not serve it',
     2: 'The cluster was restored, but could not be compared with the backup',
     3: 'The backup is damaged, or the restore was refused or failed',
   },
   run: async (flags) => {
+    if (flags['stage-only']) refuseBesideStageOnly(flags);
     refuseConflicts(flags);
     const { file, on } = flags;
     // What reaches other hosts takes long to load, and `--member` needs none of it.
@@ -44,11 +46,21 @@ export default command({
   },
 });
 
-function refuseConflicts(flags: GivenFlags): void {
-  const given = (...names: (keyof GivenFlags)[]) =>
-    names.find((name) =>
-      [flags[name]].flat().some((value) => value !== undefined && value !== false),
+const firstGiven = (flags: GivenFlags, names: readonly (keyof GivenFlags)[]) =>
+  names.find((name) =>
+    [flags[name]].flat().some((value) => value !== undefined && value !== false),
+  );
+
+function refuseBesideStageOnly(flags: GivenFlags): void {
+  const other = firstGiven(flags, ['member', 'prepare', 'script', 'undo', 'abandon']);
+  if (other !== undefined)
+    throw new DrillError(
+      `\`--stage-only\` only tries a restore on the hosts. Remove \`--${other}\`.`,
     );
+}
+
+function refuseConflicts(flags: GivenFlags): void {
+  const given = (...names: (keyof GivenFlags)[]) => firstGiven(flags, names);
   const ofCluster = given('on', 'script', 'undo', 'id', 'abandon', 'output', 'data-dir', 'unit');
   const ofMember = given('member', 'wal-dir', 'endpoints', 'token');
   if (flags.prepare !== undefined && (ofCluster ?? ofMember))

@@ -28,6 +28,7 @@ export const blankState = (members: readonly MemberState[]): ClusterState => ({
   prefixes: notRead,
   newestWrites: notRead,
   backups: notRead,
+  repairs: { unseen: because.noMachines },
 });
 
 export const blankMember = (name: string): MemberState => ({

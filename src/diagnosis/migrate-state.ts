@@ -5,7 +5,7 @@ import { certificate } from './state/certificate.ts';
 import { data, gauges, links, machine, memberState, status } from './state/member.ts';
 import { activity } from './state/watch.ts';
 
-const notSaved = 'not in a state of an older drill';
+const { notSaved } = because;
 const texts = z.array(z.string()).readonly();
 const spans = z.array(z.tuple([z.number(), z.number()])).readonly();
 const { shape } = clusterState;
@@ -58,7 +58,14 @@ const flatCertificate = certificate.omit({ role: true }).extend({
 
 /** Format 1, which has no `format`: everything side by side, and absent if it was not read. */
 export const flatState = clusterState
-  .omit({ format: true, watch: true, newestWrites: true, backups: true, namesMachines: true })
+  .omit({
+    format: true,
+    watch: true,
+    newestWrites: true,
+    backups: true,
+    repairs: true,
+    namesMachines: true,
+  })
   .extend({
     certificates: z.array(flatCertificate).readonly(),
     prefixes: z

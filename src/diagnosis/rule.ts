@@ -73,6 +73,7 @@ const subjects: Readonly<Record<Need, string>> = {
   prefixes: 'the keys',
   newestWrites: 'the newest transactions',
   backups: 'the backups',
+  repairs: 'whether repairs would work',
   status: 'the status',
   metrics: 'the metrics',
   commandLine: 'the flags',

@@ -19,6 +19,7 @@ import { noFsync } from './rules/no-fsync.ts';
 import { ownCluster } from './rules/own-cluster.ts';
 import { peerAddress } from './rules/peer-address.ts';
 import { restarts } from './rules/restarts.ts';
+import { restorable } from './rules/restorable.ts';
 import { rewrittenKeys } from './rules/rewritten-keys.ts';
 import { sharedHost } from './rules/shared-host.ts';
 import { slowDisk } from './rules/slow-disk.ts';
@@ -62,6 +63,7 @@ export const rules = [
   tls,
   authentication,
   backup,
+  restorable,
   defragmentation,
   heavyRequests,
   starvedCpu,

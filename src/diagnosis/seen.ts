@@ -32,4 +32,5 @@ export const because = {
   noWatch: 'needs a watch, without `--quick`',
   restarted: 'a restart interrupted the watch',
   notRead: 'not read',
+  notSaved: 'not in a state of an older drill',
 };

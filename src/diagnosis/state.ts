@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { seen } from './seen.ts';
+import { because, seen } from './seen.ts';
 import { certificate } from './state/certificate.ts';
 import { disk } from './state/disk.ts';
 import {
@@ -10,6 +10,7 @@ import {
   memberState,
   type status,
 } from './state/member.ts';
+import { repairChecks } from './state/repairs.ts';
 import { silentMember } from './state/silent-member.ts';
 import type { activity, probe } from './state/watch.ts';
 
@@ -149,6 +150,7 @@ export const clusterState = z.object({
   prefixes: seen(z.array(prefix).readonly()),
   newestWrites: seen(newestWrites),
   backups: seen(backups),
+  repairs: seen(z.array(repairChecks).readonly()).default({ unseen: because.notSaved }),
   ...access,
   ...login,
   ...versions,

@@ -1,6 +1,6 @@
 import { quoted } from '../lib/advice.ts';
 import { checkFolders, hasSeparateLog } from './data-folder.ts';
-import type { Host } from './hosts/host.ts';
+import type { HostToCheck } from './hosts/host.ts';
 import { refuse } from './shell.ts';
 import { type Command, command } from './step.ts';
 
@@ -8,7 +8,7 @@ import { type Command, command } from './step.ts';
 const logMebibytes = 125;
 
 /** The commands that fail if the data of a member could not be moved, or if it would not start again. */
-export function startChecksOf({ member, files, checks }: Host): Command[] {
+export function startChecksOf({ member, files, checks }: HostToCheck): Command[] {
   // Those of a container may be in its image.
   const certificates = 'host' in member.runner ? new Set(Object.values(member.tls)) : [];
   const lines = [...certificates].map(
@@ -18,26 +18,38 @@ export function startChecksOf({ member, files, checks }: Host): Command[] {
   return [...checks, command(files, [...checkFolders(member), ...lines])];
 }
 
-/** Fails unless new data of this size, and a new log, fit beside the old data. `reused` are patterns of files that count as free. */
+export interface Room {
+  /** Patterns of files that count as free. */
+  readonly reused?: readonly string[];
+  /** The share of the disk that must stay free. */
+  readonly sparePercent?: number;
+}
+
+/** Fails unless new data of this size, and a new log, fit beside the old data. */
 export function spaceCheckOf(
-  { member, files }: Host,
+  { member, files }: HostToCheck,
   sizeBytes: number,
-  reused: readonly string[] = [],
+  room: Room = {},
 ): Command {
   const needed = Math.ceil(sizeBytes / 2 ** 20) + logMebibytes;
   return command(files, [
-    ...requireSpace(member.dataFolder, needed, reused),
-    ...(hasSeparateLog(member) ? requireSpace(member.logFolder, logMebibytes, reused) : []),
+    ...requireSpace(member.dataFolder, needed, room),
+    ...(hasSeparateLog(member) ? requireSpace(member.logFolder, logMebibytes, room) : []),
   ]);
 }
 
-const requireSpace = (folder: string, mebibytes: number, reused: readonly string[]): string[] => [
-  `folder=${quoted(folder)}`,
-  reused.length > 0
-    ? `left=$(du -cks ${reused.map((pattern) => `"$folder"/${pattern}`).join(' ')} 2>/dev/null | awk 'END { print $1 }')`
-    : 'left=0',
-  'while [ ! -d "$folder" ]; do folder=$(dirname "$folder"); done',
-  `free=$(df -Pk "$folder" | awk -v left="$left" 'END { printf "%d", ($4 + left) / 1024 }')`,
-  `[ "$free" -ge ${mebibytes} ] ||`,
-  `  { echo "$folder has $free MiB free, but the new data needs ${mebibytes} MiB beside the old. Free some space." >&2; exit 1; }`,
-];
+function requireSpace(folder: string, mebibytes: number, room: Room): string[] {
+  const { reused = [], sparePercent = 0 } = room;
+  const spare = sparePercent > 0 ? `, and ${sparePercent}% of the disk must stay free` : '';
+  return [
+    `folder=${quoted(folder)}`,
+    reused.length > 0
+      ? `left=$(du -cks ${reused.map((pattern) => `"$folder"/${pattern}`).join(' ')} 2>/dev/null | awk 'END { print $1 }')`
+      : 'left=0',
+    'while [ ! -d "$folder" ]; do folder=$(dirname "$folder"); done',
+    `set -- $(df -Pk "$folder" | awk -v left="$left" 'END { printf "%d %d", $2 / 1024, ($4 + left) / 1024 }')`,
+    'size=$1 free=$2',
+    `[ $((free - size * ${sparePercent} / 100)) -ge ${mebibytes} ] ||`,
+    `  { echo "$folder has $free MiB free, but the new data needs ${mebibytes} MiB beside the old${spare}. Free some space." >&2; exit 1; }`,
+  ];
+}

@@ -2,6 +2,8 @@ import { globSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import type { Diagnosis } from '../../src/diagnosis/diagnose.ts';
+import { labels } from '../../src/docker/engine.ts';
 import { type EtcdClient, openClient } from '../../src/etcd/client.ts';
 import { type ComposeProject, startComposeProject } from '../fixtures/docker/compose-project.ts';
 import { docker } from '../fixtures/docker/docker.ts';
@@ -61,6 +63,20 @@ test('a damaged backup is refused after it was copied, and leaves nothing on the
   expect(exitCode).toBe(3);
   expect(stderr).toMatch(/damaged.db is damaged: its SHA-256 is/);
   expect(stderr).not.toContain('unfinished');
+  expect(await project.inVolume('etcd1', 'ls /data/etcd')).toBe('member');
+});
+
+test('the checks of diagnose start no container, and `--stage-only` leaves nothing', async () => {
+  const now = () => String(Date.now() / 1000);
+  const since = now();
+  const json = await succeed('diagnose', '--on', 'prod.yaml', '--quick', '--json');
+  const created = `events --since ${since} --until ${now()} --filter event=create --filter label=${labels.kind}=repair`;
+  const { findings, unseen } = JSON.parse(json) as Diagnosis;
+  expect([...findings, ...unseen].filter(({ rule }) => rule === 'restorable')).toMatchObject([
+    { what: expect.stringContaining('space and folders need a shell') },
+  ]);
+  expect(await docker(created.split(' '))).toBe('');
+  expect(await succeed(...restore, '--stage-only', '--yes')).toContain('Staged the backup');
   expect(await project.inVolume('etcd1', 'ls /data/etcd')).toBe('member');
 });
 

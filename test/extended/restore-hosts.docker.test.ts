@@ -2,6 +2,7 @@ import { globSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync }
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, beforeEach, expect, test, vi } from 'vitest';
+import type { Diagnosis } from '../../src/diagnosis/diagnose.ts';
 import { openAdmin } from '../../src/etcd/admin.ts';
 import type { RunJson } from '../../src/report/formats/run-json.ts';
 import { docker } from '../fixtures/docker/docker.ts';
@@ -11,6 +12,7 @@ import { drill, startDrill } from '../fixtures/drill.ts';
 import { keysIn } from '../fixtures/keys-in.ts';
 import { temporaryFolder } from '../fixtures/snapshots.ts';
 import { undoWords } from '../fixtures/undo-words.ts';
+import { until } from '../fixtures/until.ts';
 
 const folder = temporaryFolder();
 const layouts = [
@@ -161,6 +163,68 @@ test('a missing tool or a full disk is found before anything stops', async () =>
   expect(await pid()).toBe(before);
 });
 
+test('diagnose and attach say beforehand what would stop a repair', async () => {
+  const restorable = async () => {
+    const json = await succeed('diagnose', '--on', 'prod.yaml', '--quick', '--json');
+    const { findings, passed, unseen } = JSON.parse(json) as Diagnosis;
+    return [...findings, ...passed, ...unseen].filter(({ rule }) => rule === 'restorable');
+  };
+  expect(await restorable()).toEqual([{ rule: 'restorable', why: expect.stringMatching(/pass/) }]);
+  expect((await attach()).stdout).toContain('Repairs replace, restore\n\n');
+  const host = hosts.names[1] ?? '';
+  await onHost(host, 'mv /usr/bin/etcd?tl /root');
+  const [found, attached] = await Promise.all([restorable(), attach()]).finally(() =>
+    onHost(host, 'mv /root/etcd?tl /usr/bin'),
+  );
+  expect(found).toMatchObject([{ code: 'tools', severity: 'warning', member: host }]);
+  expect(attached.stdout).toMatch(/Repairs replace\n +`restore` may fail on restore2\./);
+});
+
+const stageOnly = [...restore, '--stage-only', '--yes'];
+const onAll = (script: string) => Promise.all(hosts.names.map((host) => onHost(host, script)));
+const filesAndProcesses = () =>
+  onAll('ls -A /srv/* | grep -v drill-lock; systemctl show -p MainPID etcd; ! pgrep etcdutl');
+
+test('`--stage-only` stops nothing, takes the leader last, and cleans up after `kill -9`', async () => {
+  const before = await filesAndProcesses();
+  expect(await succeed(...restore, '--stage-only')).toContain('Nothing was changed');
+  await killIn('stage', 'etcdutl snapshot restore', stageOnly);
+  expect(await onHost(hosts.names[2] ?? '', 'ls /srv/disk')).toContain('restore-stage-only');
+  const output = await succeed(...stageOnly);
+  const { leader } = await statusNow();
+  const listed = await withMember(hosts, 0, (client) => openAdmin(client).memberList());
+  const order = output.match(/(?<=✓ Restore beside the data of )\w+/g) ?? [];
+  expect(order.toSorted()).toEqual(hosts.names);
+  expect(order.at(-1)).toBe(listed.find(({ id }) => id === leader)?.name);
+  expect(output).toMatch(/Staged the backup on every host in \d/);
+  expect(await filesAndProcesses()).toEqual(before);
+  await expectKeys(['later', 'saved']);
+});
+
+test('`--stage-only` ends its tool at an election', async () => {
+  const before = await filesAndProcesses();
+  // As on a slow disk.
+  const slow = '#!/bin/sh\nwhile [ $1 = snapshot ]; do sleep 0.1; done\nexec /root/etcdutl "$@"';
+  await using restored = new AsyncDisposableStack();
+  restored.defer(async () => void (await onAll('mv /root/etcdutl /usr/bin')));
+  await onAll(
+    `mv /usr/bin/etcdutl /root; echo '${slow}' >/usr/bin/etcdutl; chmod +x /usr/bin/etcdutl`,
+  );
+  await using started = startDrill(stageOnly, options());
+  await until('the tool', 60_000, async () => (await onAll('pgrep etcdutl || true')).find(Boolean));
+  const statuses = await Promise.all(
+    hosts.names.map((_, index) => withMember(hosts, index, (client) => openAdmin(client).status())),
+  );
+  const leading = statuses.findIndex(({ leader, memberId }) => leader === memberId);
+  const heir = statuses.at(leading - 1)?.memberId ?? '';
+  await withMember(hosts, leading, (client) => openAdmin(client).moveLeader(heir));
+  expect(await started.ended).toMatchObject({
+    exitCode: 3,
+    stderr: expect.stringContaining('An election began'),
+  });
+  expect(await filesAndProcesses()).toEqual(before);
+});
+
 /**
  * Runs a command, and kills it in a step. The third host gets nothing from the line with `text` on, so the step is done
  * only on the others.
@@ -229,6 +293,7 @@ test('an undo that is killed goes on, and no restore comes between', async () =>
     exitCode: 3,
     stderr: expect.stringContaining('is partly undone'),
   });
+  expect((await run(...stageOnly)).stderr).toContain('Cannot stage a backup');
   await succeed(...restore, '--undo', '--yes');
   await expectKeys(['later', 'saved']);
 });

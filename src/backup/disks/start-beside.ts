@@ -5,11 +5,10 @@ import { text } from 'node:stream/consumers';
 import type { MemberDescription } from '../../cluster/external/describe/description.ts';
 import { runInPod } from '../../cluster/external/pods/ephemeral.ts';
 import { filesContainer } from '../../cluster/external/pods/files-container.ts';
+import { findToolbox } from '../../cluster/external/sidecar-engine.ts';
 import { runOnHost } from '../../cluster/external/ssh.ts';
 import { connectEngine } from '../../docker/connect-engine.ts';
 import { labels } from '../../docker/engine.ts';
-import { findImage } from '../../docker/images/find-or-build.ts';
-import { toolboxRecipe } from '../../docker/images/toolbox-recipe.ts';
 import { quoted } from '../../lib/advice.ts';
 import { DrillError, messageOf } from '../../lib/errors.ts';
 
@@ -41,7 +40,7 @@ async function spawnBeside({ runner }: MemberDescription, script: string): Promi
   if (runner.kind !== 'container') return runOnHost(runner.host, `sh -c ${quoted(script)}`);
   // Building the image takes minutes, which is too long in an outage.
   const engine = await connectEngine({ env: process.env });
-  const image = await findImage(engine, (await toolboxRecipe('toolbox')).key);
+  const image = await findToolbox(engine);
   if (image === undefined)
     throw new DrillError('drill reads volumes with an image that `drill setup` builds.');
   return spawn('docker', [

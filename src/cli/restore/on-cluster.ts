@@ -34,6 +34,7 @@ import { readBump } from './read-bump.ts';
 import { type RestoreFlags, restoreFlags } from './restore-flags.ts';
 import { restoreScript, scriptWithoutHosts } from './scripts.ts';
 import { contentWarnings, planWarnings, shortPlan, warningsAbout } from './short-plan.ts';
+import { refuseUnfinished, stageOnly } from './stage-only.ts';
 import { hereText, toolHere } from './tool-here.ts';
 import { goOnCommand, undoCommand, waysOut } from './ways-out.ts';
 
@@ -43,10 +44,11 @@ export async function restoreOnCluster(flags: RestoreFlags): Promise<number | vo
   await using opened = new AsyncDisposableStack();
   // Only the backup tells whether drill must know the hosts: with k3s it need not.
   const found = await openCluster(flags, opened).catch((error: unknown) => {
-    if (error instanceof DrillError) return error;
+    if (error instanceof DrillError && !flags['stage-only']) return error;
     throw error;
   });
   const known = found instanceof DrillError ? undefined : found;
+  if (known && flags['stage-only']) refuseUnfinished(known, flags);
   const unfinished = known && !flags.abandon ? unfinishedIn(known) : undefined;
   const choice = await choose(flags, known, unfinished);
   const { done, prepare } = preparing(flags.yes ? screen : warnings);
@@ -57,7 +59,7 @@ export async function restoreOnCluster(flags: RestoreFlags): Promise<number | vo
   // The copy of a packed backup must outlive its readers.
   const settled = Promise.allSettled([verifying]);
   opened.defer(async () => void (await settled));
-  if (known && flags.yes) {
+  if (known && flags.yes && !flags['stage-only']) {
     const summary = await choice.read(async () => peekSnapshot(file)).catch(blame(verifying));
     if (summary) {
       const begun = { backup: { summary, manifest: file.manifest }, verifying, isVerified: false };
@@ -77,6 +79,7 @@ export async function restoreOnCluster(flags: RestoreFlags): Promise<number | vo
     { backup, verifying, isVerified: true },
     { flags, opened, prepare },
   );
+  if (flags['stage-only']) return await stageOnly(restore, done, flags);
   if (flags.yes) return await perform(restore, done, flags);
   const verified = { ...restore, backup };
   if (flags.script) return print(restoreScript(verified, warningsAbout(verified)));

@@ -19,6 +19,7 @@ export const restoreFlags = {
   file: flag.argument('FILE|FOLDER', 'The backup, a folder for its newest one, or - for a pipe'),
   on: { ...on, help: 'Restore the cluster in this file of `drill attach --save`' },
   script: flag.switch('Print the steps as a shell script'),
+  'stage-only': flag.switch('Try the restore on each host without an outage, and remove it'),
   prepare: flag.text('FILE', 'Write a snapshot with a raised revision, for another restore tool'),
   output: flag.text('DIR', 'Write the report to a new folder in DIR', { otherwise: 'reports' }),
   ...inGroup('After an earlier restore', {

@@ -1,6 +1,8 @@
 import { connectEngine } from '../../docker/connect-engine.ts';
 import type { Announce, Engine } from '../../docker/engine.ts';
 import { ensureToolbox } from '../../docker/images/ensure-toolbox.ts';
+import { findImage } from '../../docker/images/find-or-build.ts';
+import { toolboxRecipe } from '../../docker/images/toolbox-recipe.ts';
 import { DrillError, ifForUser } from '../../lib/errors.ts';
 
 /** The engine that runs the containers of an external cluster, and the image of drill's sidecars there. */
@@ -22,6 +24,10 @@ export async function sidecarEngineFor(
   const engine = await connectEngine({ env: process.env });
   return { engine, toolbox: await sidecarImage(engine, announce) };
 }
+
+/** That image, if it has been built. */
+export const findToolbox = async (engine: Engine): Promise<string | undefined> =>
+  findImage(engine, (await toolboxRecipe('toolbox')).key);
 
 /** This machine may be a member of the cluster, so no package is installed to build the image. */
 export const sidecarImage = (engine: Engine, announce: Announce): Promise<string> =>

@@ -1,8 +1,8 @@
 import type { Container, MemberDescription } from '../../cluster/external/describe/description.ts';
 import { labels } from '../../docker/engine.ts';
 import { quoted } from '../../lib/advice.ts';
-import { openProgramShell, programShell, refuse } from '../shell.ts';
-import { command } from '../step.ts';
+import { openProgramShell, programShell, refuse, type Shell } from '../shell.ts';
+import { type Command, command } from '../step.ts';
 import { graceSeconds, type Host, toolWithinMs } from './host.ts';
 
 /** A member in a container of Docker or Compose. `shellImage` has `sh`, which the member's own image may lack. */
@@ -32,14 +32,7 @@ export async function containerHost(
   return {
     member,
     files,
-    checks: [
-      command(files, [
-        `folder=${quoted(member.logFolder)}`,
-        'while [ ! -d "$folder" ]; do folder=$(dirname "$folder"); done',
-        '[ "$(stat -Lc %d "$folder")" != "$(stat -c %d /)" ] ||',
-        `  ${refuse(`Its log, ${member.logFolder}, is in no volume, so drill cannot reach it. Give it a volume there.`)}`,
-      ]),
-    ],
+    checks: [volumeCheckOf(member, files)],
     // After `docker stop`, no restart policy applies.
     stop: command(here, [`docker stop -t ${graceSeconds} ${container} >/dev/null`]),
     start: command(here, [`docker start ${container} >/dev/null`]),
@@ -49,3 +42,16 @@ export async function containerHost(
       }),
   };
 }
+
+export const whyNoVolume = ({ dataFolder }: MemberDescription, runner: Container) =>
+  runner.hasVolume
+    ? undefined
+    : `${runner.container} keeps ${dataFolder} in no volume, so drill cannot reach those files while it is stopped. Give it a volume there.`;
+
+export const volumeCheckOf = ({ logFolder }: MemberDescription, files: Shell): Command =>
+  command(files, [
+    `folder=${quoted(logFolder)}`,
+    'while [ ! -d "$folder" ]; do folder=$(dirname "$folder"); done',
+    '[ "$(stat -Lc %d "$folder")" != "$(stat -c %d /)" ] ||',
+    `  ${refuse(`Its log, ${logFolder}, is in no volume, so drill cannot reach it. Give it a volume there.`)}`,
+  ]);

@@ -24,6 +24,9 @@ export interface Host {
   };
 }
 
+/** All that the checks before a repair need. */
+export type HostToCheck = Pick<Host, 'member' | 'files' | 'checks' | 'tool'>;
+
 /** etcd waits for open watches, and tries to hand over its leadership. Its log makes a kill safe. */
 export const graceSeconds = 1;
 

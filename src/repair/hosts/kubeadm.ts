@@ -14,6 +14,8 @@ import { graceSeconds, type Host, toolWithinMs } from './host.ts';
 const controlPlane = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler'];
 const adminConfig = '/etc/kubernetes/admin.conf';
 const ctr = 'ctr -n k8s.io';
+/** The PATH of sudo may lack the folder into which containerd is unpacked. */
+const withContainerd = 'PATH=$PATH:/usr/local/bin';
 const waitSeconds = 180;
 const patiently = { withinMs: (waitSeconds + 30) * 1000 };
 
@@ -28,8 +30,7 @@ export function kubeadmHost(
   const etcd = [pod.manifest];
   const others = controlPlane.map((name) => `${folder}/${name}.yaml`);
   const run = (lines: readonly string[], options = patiently): Command =>
-    // The PATH of sudo may lack the folder into which containerd is unpacked.
-    command(shell, ['PATH=$PATH:/usr/local/bin', ...lines], options);
+    command(shell, [withContainerd, ...lines], options);
   const ownEtcd = etcdWith(`${member.dataFolder}/member/snap/db`);
   return {
     member,
@@ -93,7 +94,7 @@ const requireAdmin = [
   `  ${refuse(`${adminConfig} is missing, with which drill asks the API server of this host. Copy it from another control plane.`)}`,
 ];
 
-/** Runs a program of the image of etcd. Most images of kubeadm lack `etcdutl`, so that may be one of the host. */
+/** Runs a program in a new container of the image of etcd. */
 function runningTool(
   words: readonly string[],
   { dataFolder }: MemberDescription,
@@ -102,6 +103,25 @@ function runningTool(
   const mount = `type=bind,src=${dataFolder},dst=${dataFolder},options=rbind:rw`;
   const inImage = (line: string): string =>
     `${ctr} run --rm "$@" ${imageOf(pod)} "drill-$$-$(date +%s%N)" ${line} </dev/null`;
+  return [
+    `set --; [ ! -d ${quoted(dataFolder)} ] || set -- --mount ${quoted(mount)}`,
+    ...fromImageOrHost(words, inImage),
+  ];
+}
+
+/** The same programs without a new container, among the files of the running etcd. Only to ask for their versions. */
+export const toolOfRunningPod =
+  ({ dataFolder }: MemberDescription, shell: Shell): Host['tool'] =>
+  (words) =>
+    command(shell, [
+      withContainerd,
+      `pid=$(${etcdWith(`${dataFolder}/member/snap/db`)} | head -n 1)`,
+      `[ -n "$pid" ] || ${refuse(`No etcd has its database in ${dataFolder} open.`)}`,
+      ...fromImageOrHost(words, (line) => `chroot /proc/$pid/root ${line} </dev/null`),
+    ]);
+
+/** Most images of kubeadm lack `etcdutl`, so that may be one of the host. */
+function fromImageOrHost(words: readonly string[], inImage: (line: string) => string): string[] {
   const line = words.map(quoted).join(' ');
   const fromEither = [
     `if ${inImage('etcdutl version')} >/dev/null 2>&1; then ${inImage(line)}`,
@@ -110,7 +130,6 @@ function runningTool(
   ];
   return [
     `command -v ctr >/dev/null || ${refuse('drill runs the tools in the image of etcd with `ctr` of containerd, which is not installed. With another runtime, restore with `--member`.')}`,
-    `set --; [ ! -d ${quoted(dataFolder)} ] || set -- --mount ${quoted(mount)}`,
     ...(words[0] === 'etcdutl' ? fromEither : [inImage(line)]),
   ];
 }

@@ -11,7 +11,7 @@ import { connectEngine } from '../../docker/connect-engine.ts';
 import type { Announce } from '../../docker/engine.ts';
 import { DrillError } from '../../lib/errors.ts';
 import { type Shell, sshShell } from '../shell.ts';
-import { containerHost } from './container.ts';
+import { containerHost, whyNoVolume } from './container.ts';
 import type { Host } from './host.ts';
 import { findControlPlane, kubeadmHost } from './kubeadm.ts';
 import { statefulPodHost } from './stateful-pod.ts';
@@ -61,10 +61,8 @@ async function inContainer(
   runner: Container,
   { opened, announce }: Pick<Opening, 'opened' | 'announce'>,
 ): Promise<Host> {
-  if (!runner.hasVolume)
-    throw new DrillError(
-      `${runner.container} keeps ${member.dataFolder} in no volume, so drill cannot reach those files while it is stopped. Give it a volume there.`,
-    );
+  const whyNot = whyNoVolume(member, runner);
+  if (whyNot !== undefined) throw new DrillError(whyNot);
   const engine = await connectEngine({ env: process.env });
   requireReturn(member, await whyContainerNotReturn(engine, runner, member.invocation));
   return containerHost(member, runner, await sidecarImage(engine, announce), opened);

@@ -48,7 +48,7 @@ export async function statefulPodHost(
   };
 }
 
-async function whyNotRepair(etcd: EtcdPod, isOperatorPaused: boolean) {
+export async function whyNotRepair(etcd: EtcdPod, isOperatorPaused: boolean) {
   const { where, pod } = etcd;
   const missing = (await missingRights(where, where.name)).filter((right) => right !== 'eviction');
   const { access, stop, deletion, hold } = await lacksOfStop(etcd, missing);

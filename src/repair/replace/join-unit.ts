@@ -1,6 +1,6 @@
 import type { Unit } from '../../cluster/external/describe/description.ts';
 import { quoted } from '../../lib/advice.ts';
-import type { Host } from '../hosts/host.ts';
+import type { Host, HostToCheck } from '../hosts/host.ts';
 import { refuse } from '../shell.ts';
 import { type Command, command } from '../step.ts';
 import type { JoinSettings } from './join-settings.ts';
@@ -48,7 +48,11 @@ export function unitJoiner({ files, member }: Host, runner: Unit, settings: Join
 }
 
 /** Fails if the drop-in could not start etcd. With `--version`, etcd parses its flags and exits. */
-export function unitJoinCheck({ files }: Host, runner: Unit, settings: JoinSettings): Command {
+export function unitJoinCheck(
+  { files }: HostToCheck,
+  runner: Unit,
+  settings: JoinSettings,
+): Command {
   const [program, ...flags] = settings.command;
   const remedy = `Name the program etcd with its whole path in ExecStart of ${runner.unit}.`;
   return command(files, [

@@ -8,7 +8,7 @@ import { nameList } from '../../lib/listed.ts';
 import type { Verdict } from '../../record/verdict.ts';
 import { createFolders, hasSeparateLog, isMountedIn, ownerOf } from '../data-folder.ts';
 import { spaceCheckOf, startChecksOf } from '../host-checks.ts';
-import type { Host } from '../hosts/host.ts';
+import type { Host, HostToCheck } from '../hosts/host.ts';
 import { lockStep, releasing, type RepairLock, underLock } from '../lock.ts';
 import { refuse } from '../shell.ts';
 import { type Command, command, type Step } from '../step.ts';
@@ -192,7 +192,7 @@ async function isLearnerAt(places: readonly Whereabouts[], change: Change): Prom
 }
 
 /** The commands that fail if the member could not join with these settings. They change nothing. */
-export function joinChecksOf(host: Host, settings: JoinSettings): Command[] {
+export function joinChecksOf(host: HostToCheck, settings: JoinSettings): Command[] {
   const { runner } = host.member;
   return [
     ...(runner.kind === 'unit' ? [unitJoinCheck(host, runner, settings)] : []),
@@ -201,7 +201,7 @@ export function joinChecksOf(host: Host, settings: JoinSettings): Command[] {
 }
 
 /** A member that joins deletes the folder of its log, and renames a new one to that. */
-function checkLogFolder({ member, files }: Host): Command[] {
+function checkLogFolder({ member, files }: HostToCheck): Command[] {
   if (!hasSeparateLog(member)) return [];
   const why = `A disk is mounted at or in ${member.logFolder}, where etcd cannot create a log. Move the log to a subfolder of that disk, and name that with --wal-dir.`;
   const log = `log=$(readlink -f ${quoted(member.logFolder)} || echo ${quoted(member.logFolder)})`;

@@ -1,9 +1,10 @@
 import minorOf from 'semver/functions/minor.js';
-import type { Tool } from '../../backup/restore/find-tool.ts';
+import { findTool, type Tool } from '../../backup/restore/find-tool.ts';
 import type { MemberDescription } from '../../cluster/external/describe/description.ts';
+import { hasProgram } from '../../docker/setup/run-program.ts';
 import { restoreTool } from '../../etcd/restore-tool.ts';
 import { DrillError, ifForUser } from '../../lib/errors.ts';
-import type { Host } from '../hosts/host.ts';
+import type { HostToCheck } from '../hosts/host.ts';
 import { runCommand } from '../step.ts';
 
 /** The program that restores the data of a member. */
@@ -21,7 +22,7 @@ export type FindHere = (version: string) => Promise<Tool>;
  * Finds a program of the minor version of a member: among its own, or else on this machine. It only asks programs for their
  * versions. Throws a `DrillError` with the reason of each.
  */
-export async function findRestorer(host: Host, findHere?: FindHere): Promise<Restorer> {
+export async function findRestorer(host: HostToCheck, findHere?: FindHere): Promise<Restorer> {
   const { member } = host;
   const release = await versionOf(host, [member.program, '--version']);
   const own = programsOf(member, release).map((program) => async (): Promise<Restorer> => ({
@@ -43,6 +44,16 @@ export async function findRestorer(host: Host, findHere?: FindHere): Promise<Res
   throw new DrillError([what, ...reasons].join('\n'));
 }
 
+/** Looks only in PATH, so it neither builds an image nor starts a container. */
+export const findToolInPath: FindHere = async (version) => {
+  const { program } = restoreTool(version, {});
+  if (hasProgram(program))
+    return findTool({ etcdutl: program, announce: (_title, work) => work() });
+  throw new DrillError(
+    `This machine has no ${program} in its PATH either, so a restore would need Docker and an image of etcd ${version}.`,
+  );
+};
+
 /** For a member that drill cannot ask. */
 export const assumedRestorer = (member: MemberDescription, version: string): Restorer => ({
   program: programsOf(member, version)[0],
@@ -58,7 +69,7 @@ function programsOf(
   return runner.kind === 'static-pod' ? ['etcdctl', 'etcdutl'] : ['etcdutl', 'etcdctl'];
 }
 
-async function versionOf(host: Host, words: [string, string]): Promise<string> {
+async function versionOf(host: HostToCheck, words: [string, string]): Promise<string> {
   const said = await runCommand({ ...host.tool(words), withinMs: 60_000 });
   const [, version] = /^etcd\w* version: (\d+\.\d+\.\d+)/im.exec(said) ?? [];
   if (version !== undefined) return version;

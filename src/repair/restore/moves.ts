@@ -1,7 +1,7 @@
 import type { Folders } from '../data-folder.ts';
 import { refuse } from '../shell.ts';
 import { beforeMoving, type Store, storesOf, vacate, when } from '../stores.ts';
-import { type RestoreId, suffixes, tagOf } from './state.ts';
+import { type RestoreId, stageOnlyId, stateFolder, suffixes, tagOf } from './state.ts';
 
 // The only moves of a restore. They are shell code that decides by the folders alone, so a script may repeat them, and
 // `member-state.ts` reads the same folders.
@@ -80,3 +80,9 @@ export const removingCopies = (member: Folders, id: string): string =>
   `rm -rf restore-${id}/attempt-* ${storesOf(member)
     .map((store) => `${store.folder('restored-')}${id}`)
     .join(' ')}`;
+
+/** Removes all that `--stage-only` makes. */
+export const removingStageOnly = (member: Folders): string[] => [
+  removingCopies(member, stageOnlyId),
+  `rm -rf ${stateFolder({ id: stageOnlyId })}`,
+];

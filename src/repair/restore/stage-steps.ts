@@ -6,18 +6,15 @@ import { type Command, CannotGoOn, runCommand, type Step } from '../step.ts';
 import { assumedRestorer } from './find-restorer.ts';
 import { isBegun } from './progress.ts';
 import type { Restore } from './shared-steps.ts';
-import { staging } from './stage.ts';
+import { staging, type StagingCommands } from './stage.ts';
 import { stateFolder } from './state.ts';
 import type { Site } from './survey.ts';
 
 /** Restores the backup beside the data of these members, while it is being verified. Only a verified backup is kept. */
 export function stageSteps(sites: readonly Site[], restore: Restore): Step[] {
-  const { plan, survey, backup, verification, version, restorers, lock } = restore;
+  const { plan, survey, backup, verification, lock } = restore;
   const { summary } = backup;
-  const stagings = sites.map(({ name, host }) => {
-    const restorer = restorers.get(name) ?? assumedRestorer(host.member, version);
-    return staging(host, { plan, summary, restorer, lock });
-  });
+  const stagings = sites.map((site) => stagingOn(site, restore));
   const ifFailed = async (): Promise<void> => {
     // The copies may have filled the disk of a running member.
     await tryAll(stagings.map(({ discard }) => discard));
@@ -50,6 +47,12 @@ export function stageSteps(sites: readonly Site[], restore: Restore): Step[] {
   };
   const verifying = restore.isVerified ? [] : [verify];
   return sites.length === 0 ? verifying : [prepare, ...verifying, keep];
+}
+
+export function stagingOn({ name, host }: Site, restore: Restore): StagingCommands {
+  const { plan, backup, version, restorers, lock } = restore;
+  const restorer = restorers.get(name) ?? assumedRestorer(host.member, version);
+  return staging(host, { plan, summary: backup.summary, restorer, lock });
 }
 
 /** The error that led here says more than one of the cleanup, and the next restore removes what is left. */

@@ -10,9 +10,9 @@ import { type Command, command } from '../step.ts';
 import { when } from '../stores.ts';
 import { keeping, restoring, swapping } from './data-commands.ts';
 import type { Restorer } from './find-restorer.ts';
-import { canMove, moves, removingCopies } from './moves.ts';
+import { canMove, moves, removingCopies, removingStageOnly } from './moves.ts';
 import { restoringFromHere } from './stage-from-here.ts';
-import { isMarked, marking, type Plan, stateFolder, tokenOf } from './state.ts';
+import { isMarked, marking, type Plan, stageOnlyId, stateFolder, tokenOf } from './state.ts';
 
 export interface Staging {
   readonly plan: Plan;
@@ -84,14 +84,18 @@ const beginning = (member: Folders, plan: Plan, attempt: string): string[] => [
   'for other in restore-*; do',
   `  [ "$other" = ${stateFolder(plan)} ] || [ ! -f "$other/plan.json" ] || ${removingCopies(member, '"${other#restore-}"')}`,
   'done',
+  ...removingStageOnly(member),
   `mkdir -p -m 700 ${stateFolder(plan)} ${attempt}`,
-  // Its time tells which restore is the latest.
-  ...when(`[ ! -e ${stateFolder(plan)}/plan.json ]`, [
+  ...(plan.id === stageOnlyId ? [] : recording(plan, attempt)),
+];
+
+/** The time of the file tells which restore is the latest. */
+const recording = (plan: Plan, attempt: string): string[] =>
+  when(`[ ! -e ${stateFolder(plan)}/plan.json ]`, [
     `printf %s ${quoted(JSON.stringify(plan))} >${attempt}/plan.json`,
     `sync ${attempt}/plan.json`,
     `mv ${attempt}/plan.json ${stateFolder(plan)}/`,
-  ]),
-];
+  ]);
 
 /** The tool has compared its copy with the checksum at the end, so only a raw copy is hashed here. */
 function requireSame(summary: PeekedSnapshot, attempt: string): string[] {

@@ -39,7 +39,10 @@ export type RestoreId = Pick<Plan, 'id'>;
  */
 export type Mark = 'placed' | 'finished' | 'undoing' | 'undone';
 
-export const stateFolder = ({ id }: Plan): string => `restore-${id}`;
+/** In place of an id, for `--stage-only`. Its folder has no plan, so nothing takes it for a restore. */
+export const stageOnlyId = 'stage-only';
+
+export const stateFolder = ({ id }: RestoreId): string => `restore-${id}`;
 
 /** The ids of the cluster and its members follow from it, so no old member can join. */
 export const tokenOf = ({ id }: Plan): string => `drill-${id}`;

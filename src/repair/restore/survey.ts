@@ -1,4 +1,4 @@
-import { runsAs } from '../../cluster/external/describe/description.ts';
+import { type MemberDescription, runsAs } from '../../cluster/external/describe/description.ts';
 import { machineName, type MemberLocation } from '../../cluster/external/identify-members.ts';
 import { PodAway } from '../../cluster/external/pods/read-pod.ts';
 import { Unreachable } from '../../cluster/external/ssh.ts';
@@ -74,10 +74,7 @@ async function visit(
     const host = await openHost(place, opening);
     const state = await readState(host);
     const status = await asking;
-    if (status && place.host !== undefined && !host.member.isRunning)
-      throw new DrillError(
-        `etcd answers at ${place.target.address}, but ${runsAs(host.member)} does not run. If somebody has started it by hand, back it up and stop it.`,
-      );
+    refuseStartedByHand(place, host.member, status);
     // Docker may have given the address of a stopped container to another member.
     return {
       name: host.member.name,
@@ -94,6 +91,18 @@ async function visit(
       answers: (await asking) !== undefined,
     };
   }
+}
+
+/** drill could not stop such an etcd. */
+export function refuseStartedByHand(
+  { host, target }: MemberLocation,
+  member: MemberDescription,
+  status: MemberStatus | undefined,
+): void {
+  if (status === undefined || host === undefined || member.isRunning) return;
+  throw new DrillError(
+    `etcd answers at ${target.address}, but ${runsAs(member)} does not run. If somebody has started it by hand, back it up and stop it.`,
+  );
 }
 
 async function memberList(target: EtcdTarget): Promise<MemberInfo[]> {

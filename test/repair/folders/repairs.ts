@@ -9,6 +9,7 @@ import { chooseUndo } from '../../../src/repair/restore/choose-undo.ts';
 import { planRestore } from '../../../src/repair/restore/plan.ts';
 import { readState } from '../../../src/repair/restore/read-state.ts';
 import { restoreSteps } from '../../../src/repair/restore/restore-steps.ts';
+import type { Restore } from '../../../src/repair/restore/shared-steps.ts';
 import type { Survey } from '../../../src/repair/restore/survey.ts';
 import { undoSteps } from '../../../src/repair/restore/undo-steps.ts';
 import type { Command, Step } from '../../../src/repair/step.ts';
@@ -48,6 +49,12 @@ export async function restore(
   hosts: Hosts,
   flags: Flags = {},
 ): Promise<Repair & { readonly steps: Step[] }> {
+  const all = await planned(hosts, flags);
+  const steps = restoreSteps(all);
+  return { id: all.plan.id, steps, commands: commandsOf(steps) };
+}
+
+export async function planned(hosts: Hosts, flags: Flags = {}): Promise<Restore> {
   const [survey, backup] = [await surveyOf(hosts), backupOf(hosts, flags.backup ?? 'a')];
   const plan = planRestore(backup, survey, ['3.6.0'], {
     bump: undefined,
@@ -61,7 +68,7 @@ export async function restore(
     verification: flags.verification ?? Promise.resolve({ backup }),
     isVerified: !flags.verification,
   };
-  const steps = restoreSteps({
+  return {
     plan,
     backup,
     ...verified,
@@ -70,8 +77,7 @@ export async function restore(
     restorers: new Map(),
     access,
     lock,
-  });
-  return { id: plan.id, steps, commands: commandsOf(steps) };
+  };
 }
 
 /** Without commands if there is nothing to undo, or if that needs an id. */

@@ -1,15 +1,8 @@
 import { roleFor } from '../../cluster/external/pods/rights.ts';
 import type { SurveyedMember } from '../../cluster/external/survey.ts';
 
-/** What is missing for faults and repairs in pods. */
-export function podLines(members: readonly SurveyedMember[]): string[] {
-  const lacksToolbox = members.some(({ pod }) => pod && pod.toolbox === undefined);
-  const note = '`replace`, `restore` and `rescue` need `--toolbox`, too: push it before an outage.';
-  return [...(lacksToolbox ? ['', note] : []), ...roleLines(members)];
-}
-
 /** The Role that would allow what rights exclude now. */
-function roleLines(members: readonly SurveyedMember[]): string[] {
+export function roleLines(members: readonly SurveyedMember[]): string[] {
   const missing = [...new Set(members.flatMap(({ missingRights = [] }) => missingRights))];
   const pods = members.flatMap(({ pod }) => pod ?? []);
   const [first] = pods;

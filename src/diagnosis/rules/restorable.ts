@@ -1,0 +1,43 @@
+import { listed } from '../../lib/listed.ts';
+import { defineRule, type Gap, type Problem } from '../rule.ts';
+import type { RepairChecks } from '../state/repairs.ts';
+
+/** The cluster works today, so every finding is a risk. */
+export const restorable = defineRule({
+  name: 'restorable',
+  summary: 'Nothing stands in the way of `restore` and `replace`',
+  needs: ['repairs'],
+  judge: ({ repairs }) => ({
+    problems: obstaclesIn(repairs.value),
+    gaps: uncheckedIn(repairs.value),
+    passed: 'the checks of the repairs pass; `drill restore --stage-only` also tries the disks',
+  }),
+});
+
+/** Members with the same obstacle share a problem. */
+export function obstaclesIn(checks: readonly RepairChecks[]): Problem[] {
+  const all = checks.flatMap(({ member, obstacles }) =>
+    obstacles.map((obstacle) => ({ member, ...obstacle })),
+  );
+  const groups = Map.groupBy(all, ({ repairs, message }) => `${repairs.join()} ${message}`);
+  return [...groups.values()].flatMap(([first, ...others]) => {
+    if (first === undefined) return [];
+    const repairs = listed(first.repairs.map((name) => `\`${name}\``));
+    const members = listed([first, ...others].map(({ member }) => member));
+    return {
+      code: first.code,
+      severity: 'warning',
+      ...(others.length === 0 && { member: first.member }),
+      why: `${repairs} may fail on ${members}`,
+      remedy: first.message.replaceAll('\n', ' ').replace(/\.$/, ''),
+    } as const;
+  });
+}
+
+export function uncheckedIn(checks: readonly RepairChecks[]): Gap[] {
+  const all = checks.flatMap(({ member, unchecked }) => unchecked.map((why) => ({ member, why })));
+  return [...Map.groupBy(all, ({ why }) => why)].map(([why, same]) => ({
+    code: 'repairs',
+    what: `repairs of ${listed(same.map(({ member }) => member))} (${why})`,
+  }));
+}

@@ -1,0 +1,32 @@
+import { z } from 'zod';
+
+export const repairNames = ['replace', 'restore'] as const;
+
+/** What the checks of the repairs have said about one member, as far as they only read. */
+export const repairChecks = z.object({
+  member: z.string(),
+  obstacles: z
+    .array(
+      z.object({
+        code: z.enum([
+          'unfit',
+          'toolbox',
+          'settings',
+          'host',
+          'join',
+          'space',
+          'tools',
+          'versions',
+        ]),
+        repairs: z.array(z.enum(repairNames)).readonly(),
+        /** As the repair says it, with what to do. */
+        message: z.string(),
+      }),
+    )
+    .readonly(),
+  /** Why some checks could not run. */
+  unchecked: z.array(z.string()).readonly(),
+});
+
+export type RepairChecks = z.infer<typeof repairChecks>;
+export type Obstacle = RepairChecks['obstacles'][number];
