@@ -18,7 +18,7 @@ function imports(path: string): string[] {
 
 /** A folder may import only the folders to its right. */
 const order =
-  'cli matrix gameday training doctor scenarios chaos steps rehearse repair backup run alerts application faults cluster diagnosis docker load assertions checker etcd report facts record lib'.split(
+  'cli matrix gameday training doctor scenarios chaos steps rehearse repair backup run alerts application faults cluster explain diagnosis docker load assertions checker etcd report facts record lib'.split(
     ' ',
   );
 

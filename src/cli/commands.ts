@@ -79,6 +79,7 @@ export const commandGroups: Readonly<Record<string, Readonly<Record<string, List
       summary: 'Say what is wrong with a cluster, and what to do',
       load: () => import('./diagnose.ts'),
     },
+    explain: listed('Say from the logs what happened, and why', () => import('./explain.ts')),
   },
   'Back up, restore, upgrade': {
     rehearse: listed(

@@ -1,3 +1,4 @@
+import { etcdCaller } from '../explain/read/entry.ts';
 import { repairedWal } from '../facts/faults.ts';
 
 /** What drill reads from a line of an etcd log. */
@@ -56,10 +57,6 @@ function parseJson(line: string): Omit<LogLine, 'electedAtTerm'> {
   );
   return { level: levelOf(fields), message: [fields['msg'], ...why].join(': ') };
 }
-
-/** With `--log-outputs=systemd/journal`, a line has no stack trace, only the folder and file that logged it. */
-const etcdCaller =
-  /^(?:etcdmain|etcdserver|embed|api|apply|txn|auth|lease|storage|schema|backend|mvcc|wal|snap|membership|rafthttp|raft|schedule|verify|v[23]\w*)(?:@\S+)?\//;
 
 function levelOf({ level, stacktrace, caller }: Record<string, unknown>): LogLine['level'] {
   if (level === 'warn' || level === 'error') return level;

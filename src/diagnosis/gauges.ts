@@ -13,6 +13,7 @@ export function gaugesOf(reading: Reading | undefined): Seen<Gauges> {
     compactedAtMs: inMs('etcd_debugging_mvcc_db_compaction_last'),
     compactedRevision: metrics['etcd_debugging_mvcc_compact_revision'],
     quotaBytes: metrics['etcd_server_quota_backend_bytes'],
+    leadersSeen: metrics['etcd_server_leader_changes_seen_total'],
   };
   return { value };
 }

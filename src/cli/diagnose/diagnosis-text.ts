@@ -2,6 +2,7 @@ import { type Diagnosis, type ClusterFinding, speedRules } from '../../diagnosis
 import { answering } from '../../diagnosis/members.ts';
 import type { Problem } from '../../diagnosis/rule.ts';
 import type { ClusterState } from '../../diagnosis/state.ts';
+import { quoted } from '../../lib/advice.ts';
 import { listed } from '../../lib/listed.ts';
 import { amount, sentenceCase } from '../../lib/format.ts';
 import { hanging, wrapped } from '../../report/formats/terminal/layout.ts';
@@ -44,6 +45,7 @@ export function diagnosisText(
     ...(verbose ? passed.flatMap(({ rule, why }) => marked('✓', `${rule}: ${why}`)) : []),
     ...unseenLines(unseen),
     ...(verbose || unseen.length > 0 ? [''] : []),
+    ...pastElections(state),
     summary({ findings, passed, unseen }, verbose),
   ];
 }
@@ -56,6 +58,21 @@ export const brokenText = ({ findings }: Diagnosis): string[] => [
   '',
   'Nothing else was checked.',
 ];
+
+/** No finding, because metrics tell neither when that was nor why. */
+function pastElections({ members, clusterFile }: ClusterState): string[] {
+  const changes = Math.max(
+    0,
+    ...members.map(({ metrics }) => (metrics.value?.leadersSeen ?? 0) - 1),
+  );
+  if (changes === 0) return [];
+  const logs = clusterFile === undefined ? 'LOG...' : `--on ${quoted(clusterFile)}`;
+  return [
+    `Members have seen up to ${amount(changes, 'leader change')} since their start. Their logs say why:`,
+    `  ${program()} explain ${logs}`,
+    '',
+  ];
+}
 
 /** Rules that lack the same share a line. */
 const unseenLines = (unseen: Diagnosis['unseen']): string[] =>

@@ -38,6 +38,12 @@ id=$(find /var/log/containers -lname "$log" 2>/dev/null | sed -n '1s/.*-\\(.*\\)
 echo "status $(cat /var/lib/containerd/io.containerd.grpc.v1.cri/containers/"$id"/status 2>/dev/null)"
 [ -z "$log" ] || tail -n ${lastLines} "$log"`;
 
+/** Shell script that prints the records of every start that the kubelet has kept, with their rotated files. */
+export const printPodLogs = (container: PodContainer): string => `${podLogs(container)}
+for log in $(pod_logs -tr); do
+  for file in "$log".* "$log"; do [ ! -f "$file" ] || gzip -dcf "$file" || exit; done
+done`;
+
 /** Shell script that prints new records until it is killed. Each start and each rotation makes a new file. */
 export const followPodLog = (container: PodContainer): string => `${podLogs(container)}
 trap 'kill $tails; exit 0' TERM

@@ -16,7 +16,7 @@ const lostData: ExitCause = {
 };
 
 /** By what etcd logs before it exits. The first that fits counts: a full disk also makes it fail to open its files. */
-const loggedCauses: readonly (ExitCause & { readonly logs: RegExp })[] = [
+export const loggedCauses: readonly (ExitCause & { readonly logs: RegExp })[] = [
   {
     code: 'full-disk',
     logs: /no space left on device|disk quota exceeded/i,
@@ -78,12 +78,14 @@ const loggedCauses: readonly (ExitCause & { readonly logs: RegExp })[] = [
 ];
 
 /** Whether a line of etcd's log says why it exits. Not all of them have the level `fatal`. */
-export const namesCause = (line: string): boolean =>
-  loggedCauses.some(({ logs }) => logs.test(line));
+export const namesCause = (line: string): boolean => loggedCauseOf(line) !== undefined;
+
+export const loggedCauseOf = (line: string): ExitCause | undefined =>
+  loggedCauses.find(({ logs }) => logs.test(line));
 
 /** What the end of a member means. */
 export function causeOf({ hasData }: SilentMachine, exit: Exit): ExitCause {
-  const logged = loggedCauses.find(({ logs }) => logs.test(exit.line ?? ''));
+  const logged = loggedCauseOf(exit.line ?? '');
   // Whatever else is wrong, a start without data may found an empty cluster.
   if (!hasData) return lostData;
   if (logged) return logged.code === 'wrong-version' ? withVersion(logged, exit) : logged;

@@ -34,7 +34,7 @@ export const leaderChanges = defineRule({
       severity: 'failure',
       why: `the leader changed ${changes} times in ${Math.round(Math.max(...watched.map((each) => each.seconds)))} s, and writes wait during each election`,
       remedy:
-        'Unless somebody moved the leadership, read in the logs of the members why they called elections, and check their disks, their processors and the network between them',
+        'Unless somebody moved the leadership, let `drill explain` read in the logs of the members why they called elections, and check their disks, their processors and the network between them',
     };
     return { problems: [problem] };
   },

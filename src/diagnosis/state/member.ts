@@ -31,6 +31,8 @@ export const gauges = z.object({
   compactedAtMs: z.number().optional(),
   /** Up to which revision it removed them, −1 for never. It remembers that across restarts. */
   compactedRevision: z.number().optional(),
+  /** How often it has found a leader since its start, the first included. */
+  leadersSeen: z.number().optional(),
   quotaBytes: z.number().optional(),
 });
 

@@ -15,6 +15,7 @@ test.for([
   [127, ['sh: etcd: not found', ''], 'sh: etcd: not found'],
   [0, [full, zap('info', 'received signal; shutting down')], undefined],
   [137, [full], undefined],
+  [1, [`\u001B[0m${zap('fatal', 'failed', { error: 'why' })}`, 'stack'], 'failed: why'],
 ] as const)('the exit code %i after %j is explained by %s', ([code, lines, line]) => {
   expect(exitIn({ code, lines })).toEqual({ code, line });
 });

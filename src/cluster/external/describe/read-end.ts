@@ -1,10 +1,13 @@
 import { connectEngine } from '../../../docker/connect-engine.ts';
 import { docker, isGone } from '../../../docker/docker-errors.ts';
 import { readLastLog } from '../../../docker/read-log.ts';
+import { endsEtcd, entryOf, textOf } from '../../../explain/read/entry.ts';
+import { meaningOf } from '../../../explain/read/messages.ts';
+import { unwrap } from '../../../explain/read/unwrap.ts';
 import { namesCause } from '../../../diagnosis/down/exit-causes.ts';
 import type { Exit, SilentMachine } from '../../../diagnosis/state/silent-member.ts';
 import { quoted } from '../../../lib/advice.ts';
-import { inUsualFormat, parseLogLine, signalled } from '../../parse-log.ts';
+import { inUsualFormat } from '../../parse-log.ts';
 import type { Session } from '../../session.ts';
 import { containerOf } from '../host-service.ts';
 import { readPodLog } from '../pod-log.ts';
@@ -106,13 +109,14 @@ const longestLine = 300;
 
 /** Picks the line that says why etcd ended. */
 export function exitIn({ lines, ...end }: LastStart): Exit {
-  const parsed = lines
-    .filter((line) => line.trim() !== '')
-    .map((line) => parseLogLine(withoutRequests(inUsualFormat(line))));
-  const messages = parsed.map(({ message }) => message);
-  const fatal = parsed.find(({ level }) => level === 'fatal')?.message;
-  const wasStopped =
-    end.code === 137 || end.code === 143 || messages.some((each) => signalled.test(each));
+  const entries = lines
+    .map((line) => unwrap(line).text)
+    .filter((text) => text.trim() !== '')
+    .map((text) => entryOf({ text: withoutRequests(inUsualFormat(text)) }));
+  const messages = entries.map(textOf);
+  const fatal = messages[entries.findIndex(endsEtcd)];
+  const wasSignalled = entries.some((entry) => meaningOf(entry)?.statement?.kind === 'signal');
+  const wasStopped = end.code === 137 || end.code === 143 || wasSignalled;
   // A removed member exits with 0.
   const named = wasStopped ? undefined : messages.findLast(namesCause);
   const last = wasStopped || !end.code ? undefined : messages.at(-1);

@@ -1,0 +1,83 @@
+import { formatDuration } from '../../lib/duration.ts';
+import { amount } from '../../lib/format.ts';
+import type { LogEvent } from '../events.ts';
+import type { Facts } from '../facts.ts';
+import { type Election, togetherMs } from '../facts/elections.ts';
+import type { Finding } from '../finding.ts';
+import { loggedBetween, logOf, type MemberLog, othersOf, withWait } from '../logs.ts';
+import { bursts, highest } from '../span-index.ts';
+
+const remedy =
+  'Look for other users of that disk, such as a backup, and for a limit of its volume. Give etcd a fast disk of its own';
+
+/** "Likely from slow disk" is no evidence: a healthy new leader logs it, too. */
+export const slowDisk = (facts: Facts): Finding[] => [
+  ...facts.members.flatMap(slowSyncs),
+  ...facts.failoversAt(-Infinity, Infinity).flatMap((election) => stalledLeader(election, facts)),
+];
+
+/** A frozen process also reports a slow sync, but only one, and logs nothing while it lasts. */
+function slowSyncs(log: MemberLog): Finding[] {
+  const wasRunning = ({ startMs, endMs }: LogEvent): boolean =>
+    loggedBetween(log, startMs + 300, endMs - 500);
+  return bursts(log.find('slow-sync').map(withWait), 30_000).flatMap(
+    ({ startMs, endMs, parts }): Finding | [] => {
+      if (parts.length < 3 && !parts.some(wasRunning)) return [];
+      const slowest = highest(parts, ({ tookMs }) => tookMs);
+      const took = formatDuration(slowest.tookMs);
+      return {
+        cause: 'slow-disk',
+        members: [log.id],
+        startMs,
+        endMs,
+        what: `had a slow disk for ${formatDuration(endMs - startMs)}`,
+        why:
+          parts.length === 1
+            ? `A sync took ${took}, while its process kept running`
+            : `${amount(parts.length, 'sync')} took more than a second, and the slowest ${took}`,
+        evidence: [slowest, parts[0]],
+        remedy,
+      };
+    },
+  );
+}
+
+/**
+ * A write that hangs is never reported. The leader then sends nothing, but still receives and logs the election. Afterwards
+ * it cannot even follow, although its links are up.
+ */
+function stalledLeader(election: Election, facts: Facts): Finding[] {
+  const log = logOf(facts, election.former);
+  if (log === undefined) return [];
+  const { startMs, noticedMs, endMs: electedMs } = election;
+  const [heard] = log.find(
+    'heard-election',
+    noticedMs - togetherMs / 2,
+    electedMs + togetherMs / 2,
+  );
+  const [follows] = log.find('leader', electedMs - togetherMs / 2, electedMs + togetherMs / 2);
+  if (!heard || !follows || follows.leader === log.id) return [];
+  const laterMs = follows.startMs + togetherMs;
+  const waitsLater = (each: MemberLog) => each.find('waiting-read', laterMs, laterMs + togetherMs);
+  const [waiting] = waitsLater(log);
+  const others = othersOf(facts, log.id);
+  if (!waiting || others.length === 0 || others.some((other) => waitsLater(other).length > 0))
+    return [];
+  const { endMs } = waiting;
+  // On a bad network, its own timers would run out, and it would call an election.
+  if (log.find('campaign', startMs, endMs).length > 0) return [];
+  if (facts.outagesAt(startMs, endMs).some(({ member, peer }) => [member, peer].includes(log.id)))
+    return [];
+  return [
+    {
+      cause: 'slow-disk',
+      members: [log.id],
+      startMs,
+      endMs,
+      what: `had a stalled disk for about ${formatDuration(endMs - startMs)}`,
+      why: 'It sent no heartbeats and confirmed no reads, although its process ran and its links were up',
+      evidence: [heard, waiting, ...election.evidence],
+      remedy,
+    },
+  ];
+}
