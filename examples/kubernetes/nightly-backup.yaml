@@ -11,7 +11,8 @@ rules:
   - { apiGroups: [''], resources: [pods, pods/log, configmaps], verbs: [get] }
   - apiGroups: ['']
     resources: [pods/portforward]
-    resourceNames: [etcd-0, etcd-1, etcd-2]
+    # More names than pods, so that the backup goes on after the StatefulSet has grown.
+    resourceNames: [etcd-0, etcd-1, etcd-2, etcd-3, etcd-4, etcd-5, etcd-6, etcd-7, etcd-8]
     verbs: [get, create]
   - apiGroups: ['']
     resources: [secrets]
