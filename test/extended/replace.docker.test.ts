@@ -140,7 +140,7 @@ describe.for(Object.entries(breakableClusters))('on %s', ([kind, start]) => {
       const [name = ''] = leaders.flat();
       await expectReplaced(name, async () => {
         // Each is the step before the one that is killed.
-        for (const done of ['Check', 'Remove', 'Stop', 'Add', 'Let', 'Restart']) {
+        for (const done of ['Check', 'Stop', 'Remove', 'Add', 'Let', 'Restart']) {
           await using started = startDrill(replace(name, '--yes'), options());
           await until(
             `the step "${done}"`,

@@ -2,10 +2,11 @@ import { type EtcdAdmin, openAdmin } from '../../etcd/admin.ts';
 import type { MemberInfo } from '../../etcd/admin-answers.ts';
 import { type EtcdTarget, openClient } from '../../etcd/client.ts';
 import { endpointText } from '../../etcd/endpoint.ts';
+import { EtcdError } from '../../etcd/error.ts';
 import type { FoundMember } from '../../etcd/find-members.ts';
 import { askStatus, isAnswer } from '../../etcd/locate-member.ts';
 import { quoted } from '../../lib/advice.ts';
-import { exitCode } from '../../lib/errors.ts';
+import { DrillError, exitCode } from '../../lib/errors.ts';
 import { eventually } from '../../lib/wait.ts';
 import type { ClientPart } from '../step.ts';
 import type { Standing } from './read-standing.ts';
@@ -37,7 +38,6 @@ export const urlOf = ({ tls, address }: EtcdTarget): string =>
 export const removal = (change: Change): ClientPart => ({
   async perform(signal) {
     const { entry, voters, name } = change;
-    await handOver(change);
     await untilDone(voters, { subject: `the removal of ${name}`, signal }, async (admin) => {
       const isListed = (await admin.memberList()).some(({ id }) => id === entry?.id);
       if (entry && isListed) await admin.memberRemove(entry.id);
@@ -48,14 +48,19 @@ export const removal = (change: Change): ClientPart => ({
   script: ['old=$(entry)', '[ -z "$old" ] || retry 30 ctl member remove "${old%%,*}"'],
 });
 
-/** Writes pause for an election if the leader is removed. */
-async function handOver({ entry, target, voters: [heir] }: Change): Promise<void> {
-  const asked = await askStatus(target);
-  const { memberId, leader, clusterId } = isAnswer(asked) ? asked.status : {};
-  const leads = entry && memberId === entry.id && leader === entry.id;
-  if (leads && clusterId === heir.status.clusterId)
+/** Writes pause for an election if the leader is stopped or removed. */
+export const handOver = ({ entry, target, voters: [heir] }: Change): ClientPart => ({
+  async perform() {
+    const asked = await askStatus(target);
+    const { memberId, leader, clusterId } = isAnswer(asked) ? asked.status : {};
+    const leads = entry && memberId === entry.id && leader === entry.id;
+    if (!leads || clusterId !== heir.status.clusterId)
+      return { isSkipped: true, detail: 'skipped, because it does not lead' };
     await withAdmin(target, (admin) => admin.moveLeader(heir.info.id));
-}
+    return undefined;
+  },
+  script: [],
+});
 
 export const addition = (change: Change): ClientPart => ({
   async perform(signal) {
@@ -85,15 +90,30 @@ export const addition = (change: Change): ClientPart => ({
 export const promotion = (change: Change): ClientPart => ({
   async perform(signal) {
     const wait = { subject: `the promotion of ${change.name}`, signal, withinMs: 300_000 };
+    let mayBePromoted = false;
     await untilDone(change.voters, wait, async (admin) => {
       const entry = entryIn(await admin.memberList(), change);
-      if (entry?.isLearner) await admin.memberPromote(entry.id);
-      return entry;
+      if (entry === undefined) return undefined;
+      if (!entry.isLearner && !mayBePromoted) throw notPromoted(change);
+      if (!entry.isLearner) return true;
+      await admin.memberPromote(entry.id).catch((error: unknown) => {
+        mayBePromoted ||= !(error instanceof EtcdError && error.code === failedPrecondition);
+        throw error;
+      });
+      return true;
     });
     return undefined;
   },
   script: ['new=$(entry)', 'retry 300 ctl member promote "${new%%,*}"'],
 });
+
+/** The gRPC code with which etcd refuses a promotion. After any other error, it may have happened. */
+const failedPrecondition = 9;
+
+const notPromoted = ({ name }: Change): DrillError =>
+  new DrillError(
+    `${name} is no longer listed as a learner, but drill has not promoted it, so it may have no vote. A start script that runs \`etcdctl member update\` has that effect. Turn that off for this member, in Bitnami's image with ETCD_DISABLE_PRESTOP=yes, and replace it again.`,
+  );
 
 export const entryIn = (listed: readonly MemberInfo[], { peerUrls }: Pick<Change, 'peerUrls'>) =>
   listed.find((info) => info.peerUrls.some((url) => peerUrls.includes(url)));

@@ -3,6 +3,7 @@ import { inspectMember } from '../../cluster/external/find-containers.ts';
 import type { MemberLocation } from '../../cluster/external/identify-members.ts';
 import { targetNow } from '../../cluster/external/target-now.ts';
 import { connectEngine } from '../../docker/connect-engine.ts';
+import { quorum } from '../../facts/quorum.ts';
 import { quoted } from '../../lib/advice.ts';
 import { nameList } from '../../lib/listed.ts';
 import type { Verdict } from '../../record/verdict.ts';
@@ -17,6 +18,7 @@ import { answering, compareKeys, type Whereabouts, whyNotAnswering } from './awa
 import {
   addition,
   type Change,
+  handOver,
   promotion,
   removal,
   scriptFunctions,
@@ -69,12 +71,12 @@ export async function replaceSteps(replacement: Replacement): Promise<Step[]> {
   // An API server remembers what it has read from the old data, which may be an empty cluster.
   const stop = [...planes.map((plane) => plane.stop), joiner.stop, host.stop];
   const join: Step[] = [
-    { id: 'remove', title: `Remove ${name} from the cluster`, client: removal(change) },
-    {
-      id: 'move',
-      title: `Stop ${name}${host.controlPlane ? ' and its control plane' : ''}, and move its data aside`,
-      commands: [[underLock(lock, host, []), ...stop, moveAside(host, lock)]],
-    },
+    ...leaving(change, {
+      id: 'stop',
+      title: `Stop ${name}${host.controlPlane ? ' and its control plane' : ''}`,
+      commands: [[underLock(lock, host, []), ...stop]],
+    }),
+    { id: 'move', title: `Move the data of ${name} aside`, commands: [[moveAside(host, lock)]] },
     { id: 'add', title: `Add ${name} as a learner`, client: addition(change) },
     {
       id: 'join',
@@ -159,6 +161,24 @@ export async function replaceSteps(replacement: Replacement): Promise<Step[]> {
       title: `Wait until the API server on ${name} is ready`,
       commands: [[ready]],
     })),
+  ];
+}
+
+/** A start script may delete the data of a member that it finds removed. So it stops first, unless its removal needs its vote. */
+function leaving(change: Change, stop: Step): Step[] {
+  const { name, entry, voters } = change;
+  const [heir] = voters;
+  const title = `Transfer leadership from ${name} to ${heir.name}`;
+  const transfer = { id: 'transfer', title, client: handOver(change) };
+  const remove = {
+    id: 'remove',
+    title: `Remove ${name} from the cluster`,
+    client: removal(change),
+  };
+  const isNeeded = entry?.isLearner === false && voters.length < quorum(voters.length + 1);
+  return [
+    ...(entry && heir.status.leader === entry.id ? [transfer] : []),
+    ...(isNeeded ? [remove, stop] : [stop, remove]),
   ];
 }
 
