@@ -7,6 +7,7 @@ import { quoted } from '../lib/advice.ts';
 import { formatDuration } from '../lib/duration.ts';
 import { DrillError } from '../lib/errors.ts';
 import { nameList } from '../lib/listed.ts';
+import { workFolderOf } from '../repair/data-folder.ts';
 import type { Host } from '../repair/hosts/host.ts';
 import { openHost } from '../repair/hosts/open-host.ts';
 import { newLock } from '../repair/lock.ts';
@@ -157,7 +158,7 @@ async function showPlan(
 }
 
 async function whereIsOldData({ member, files }: Host): Promise<string> {
-  const list = `ls -d ${quoted(member.dataFolder)}/member.${asideSuffix}* 2>/dev/null || true`;
+  const list = `ls -d ${quoted(workFolderOf(member))}/member.${asideSuffix}* 2>/dev/null || true`;
   const folders = (await runCommand(shellCommand(files, [list]))).split('\n').filter(Boolean);
   return folders.length === 0 ? '' : ` Its old data is in ${folders.join(', ')}.`;
 }

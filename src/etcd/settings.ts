@@ -49,6 +49,10 @@ export const urlsIn = (invocation: EtcdInvocation, ...settings: readonly string[
 export const dataFolderOf = (invocation: EtcdInvocation): string =>
   settingOf(invocation, 'data-dir') || `${settingOf(invocation, 'name') ?? 'default'}.etcd`;
 
+/** False if a script may choose another one. */
+export const knowsDataFolder = (invocation: EtcdInvocation): boolean =>
+  !invocation.isGuess || /^\/[^$`]*$/.test(settingOf(invocation, 'data-dir') ?? '');
+
 export const logFolderOf = (invocation: EtcdInvocation): string =>
   settingOf(invocation, 'wal-dir') || `${dataFolderOf(invocation)}/member/wal`;
 

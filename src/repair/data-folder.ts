@@ -4,8 +4,12 @@ import { refuse } from './shell.ts';
 
 // Lines for the `files` shell of a host.
 
-export type Folders = Pick<MemberDescription, 'dataFolder' | 'logFolder' | 'owner'> &
+export type Folders = Pick<MemberDescription, 'dataFolder' | 'logFolder' | 'workFolder' | 'owner'> &
   Partial<Pick<MemberDescription, 'runner'>>;
+
+/** The lock, the state of restores, and all folders with a suffix are here. */
+export const workFolderOf = ({ workFolder, dataFolder }: Folders): string =>
+  workFolder ?? dataFolder;
 
 export const hasSeparateLog = ({ dataFolder, logFolder }: Folders): boolean =>
   logFolder !== `${dataFolder}/member/wal`;
@@ -45,9 +49,9 @@ export function createFolders(member: Folders): string[] {
 export const ownerOf = ({ owner, dataFolder }: Folders): string =>
   owner ? quoted(owner) : `"$(stat -Lc %u:%g ${quoted(dataFolder)})"`;
 
-/** Goes to the data folder, which must exist, and waits for commands that a killed drill has left running there. */
+/** Goes to the work folder, which must exist, and waits for commands that a killed drill has left running there. */
 export const enterFolder = (member: Folders): string[] => [
-  `cd ${quoted(member.dataFolder)}`,
+  `cd ${quoted(workFolderOf(member))}`,
   'exec 9<. && flock 9',
   ...findLog(member),
 ];

@@ -1,5 +1,5 @@
 import { quoted } from '../lib/advice.ts';
-import { checkFolders, hasSeparateLog } from './data-folder.ts';
+import { checkFolders, hasSeparateLog, workFolderOf } from './data-folder.ts';
 import type { HostToCheck } from './hosts/host.ts';
 import { refuse } from './shell.ts';
 import { type Command, command } from './step.ts';
@@ -33,7 +33,7 @@ export function spaceCheckOf(
 ): Command {
   const needed = Math.ceil(sizeBytes / 2 ** 20) + logMebibytes;
   return command(files, [
-    ...requireSpace(member.dataFolder, needed, room),
+    ...requireSpace(workFolderOf(member), needed, room),
     ...(hasSeparateLog(member) ? requireSpace(member.logFolder, logMebibytes, room) : []),
   ]);
 }

@@ -5,14 +5,14 @@ import pRetry from 'p-retry';
 import pTimeout from 'p-timeout';
 import { holdRepairLease, type RepairedMembers } from '../cluster/external/repair-lease.ts';
 import { quoted } from '../lib/advice.ts';
-import { createFolders, enterFolder } from './data-folder.ts';
+import { createFolders, enterFolder, workFolderOf } from './data-folder.ts';
 import type { Host } from './hosts/host.ts';
 import { refuse } from './shell.ts';
 import { type Command, command, runCommand, type Step } from './step.ts';
 import { settleLog } from './stores.ts';
 
 /**
- * Keeps other repairs off the hosts: an empty file in each data folder, so that it fits on a full disk. Its owner touches it
+ * Keeps other repairs off the hosts: an empty file in each work folder, so that it fits on a full disk. Its owner touches it
  * every second, and it lapses if that stops.
  */
 export interface RepairLock {
@@ -59,7 +59,7 @@ export const lockStep = (lock: RepairLock, { hosts, ...members }: Locked): Step 
   },
 });
 
-/** A command in the data folder of a member. It fails if another repair has taken the lock, and renews it for a script. */
+/** A command in the work folder of a member. It fails if another repair has taken the lock, and renews it for a script. */
 export const underLock = ({ file }: RepairLock, host: Host, lines: readonly string[]): Command =>
   command(
     host.files,
@@ -95,7 +95,8 @@ function taking(
   ];
   const lines = [
     ...(member.owner ? createFolders(member) : []),
-    ...(mayBreak ? [] : [`cd ${quoted(member.dataFolder)}`, ...waiting]),
+    ...(member.workFolder ? [`mkdir -p -m 700 ${quoted(member.workFolder)}`] : []),
+    ...(mayBreak ? [] : [`cd ${quoted(workFolderOf(member))}`, ...waiting]),
     ...enterFolder(member),
     ...(mayBreak ? [] : ['now=$(others)', `[ -z "$now" ] || [ "$now" = "$seen" ] || ${isHeld}`]),
     ...guard,
@@ -140,12 +141,13 @@ function keepAlive({ file, held }: RepairLock, host: Host): void {
 
 /** If its input ends without the last line, drill has died or lost the connection, and the lock lapses at once. */
 function renewing(file: string, { member, files }: Host, beats: PassThrough): Command {
-  const path = quoted(`${member.dataFolder}/${file}`);
+  const path = quoted(`${workFolderOf(member)}/${file}`);
   const lines = [
     'while read -r beat; do',
     `  if [ "$beat" = release ]; then rm -f ${path}; else touch -c ${path} || true; fi`,
     'done',
     `touch -c -t 200001010000 ${path}`,
+    ...(member.workFolder ? [`rmdir ${quoted(member.workFolder)} 2>/dev/null || true`] : []),
   ];
   return command(files, lines, { input: beats, withinMs: Infinity });
 }

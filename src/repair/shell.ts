@@ -40,20 +40,9 @@ export function sshShell(host: string, session?: Session): Shell {
 
 /** The shell that a command of this machine starts, such as `['sh']` or `['kubectl', 'exec', '-i', pod, '--', 'sh']`. */
 export function programShell(name: string, words: readonly [string, ...string[]]): Shell {
-  const [program, ...rest] = words;
   const start = words.map(quoted).join(' ');
   return {
-    async run({ script, input, ...limits }) {
-      // A script may contain secrets, which must not reach the list of processes.
-      const [flags, source] =
-        input === undefined
-          ? [['-e'], Readable.from([`{\n${script}\n} </dev/null\n`])]
-          : [['-ec', script], input];
-      // In a session of its own, so that Ctrl-C does not end it between two renames.
-      const startChild = (stdin: number | 'pipe') =>
-        spawn(program, [...rest, ...flags], { detached: true, stdio: [stdin, 'pipe', 'pipe'] });
-      return outputOf(name, await runChild(name, startChild, source, limits));
-    },
+    run: async (request) => outputOf(name, await runProgram(name, words, request)),
     print({ script, input }) {
       if (input !== undefined) return withInput(`${start} -ec ${quoted(script)}`, input);
       return start === 'sh' ? script : withHereDocument(`${start} -e`, script);
@@ -61,7 +50,24 @@ export function programShell(name: string, words: readonly [string, ...string[]]
   };
 }
 
-/** The same, but commands without input share one shell. That saves the half second that a container takes to start. */
+/** Runs one script in such a shell. */
+export function runProgram(
+  name: string,
+  [program, ...rest]: readonly [string, ...string[]],
+  { script, input, ...limits }: Request & Limits,
+): Promise<CommandResult> {
+  // A script may contain secrets, which must not reach the list of processes.
+  const [flags, source] =
+    input === undefined
+      ? [['-e'], Readable.from([`{\n${script}\n} </dev/null\n`])]
+      : [['-ec', script], input];
+  // In a session of its own, so that Ctrl-C does not end it between two renames.
+  const start = (stdin: number | 'pipe') =>
+    spawn(program, [...rest, ...flags], { detached: true, stdio: [stdin, 'pipe', 'pipe'] });
+  return runChild(name, start, source, limits);
+}
+
+/** Like `programShell`, but commands without input share one shell. That saves the half second that a container takes to start. */
 export async function openProgramShell(
   name: string,
   words: readonly [string, ...string[]],

@@ -1,4 +1,5 @@
-import { type Folders, hasSeparateLog } from './data-folder.ts';
+import { quoted } from '../lib/advice.ts';
+import { createFolders, type Folders, hasSeparateLog } from './data-folder.ts';
 import { refuse } from './shell.ts';
 
 /**
@@ -21,25 +22,38 @@ export interface Store {
 
 export const storesOf = (member: Folders): Store[] =>
   hasSeparateLog(member)
-    ? [logStore, dataStore(['snap/db'])]
-    : [dataStore(['snap/db', 'wal/*.wal'])];
+    ? [logStore, dataStore(member, ['snap/db'])]
+    : [dataStore(member, ['snap/db', 'wal/*.wal'])];
+
+/** The data folder, as a word of a script in the work folder. */
+const dataFolderIn = ({ workFolder, dataFolder }: Folders): string =>
+  workFolder === undefined ? '.' : quoted(dataFolder);
+
+const liveIn = (member: Folders): string => `${dataFolderIn(member)}/member`.replace(/^\.\//, '');
 
 const hasFiles = (folder: string, patterns: readonly string[]): string =>
   `ls ${patterns.map((pattern) => `${folder}/${pattern}`).join(' ')} >/dev/null 2>&1`;
 
 /** The data folder may be a disk of its own, so only `member` is renamed. */
-const dataStore = (needed: readonly string[]): Store => ({
-  kind: 'data',
-  folder: (suffix) => (suffix ? `member.${suffix}` : 'member'),
-  isWhole: (folder) => hasFiles(folder, needed),
-  isInUse: '[ -e member ]',
-  moveOut: (suffix) => [`mv -T member member.${suffix}`, 'sync .'],
-  // An empty one would keep its owner, who may be root.
-  moveIn: (suffix) => [
-    `rmdir member.${suffix} 2>/dev/null || mv -T member.${suffix} member`,
-    'sync .',
-  ],
-});
+function dataStore(member: Folders, needed: readonly string[]): Store {
+  const live = liveIn(member);
+  const isBeside = member.workFolder !== undefined;
+  const syncing = isBeside ? `sync . ${dataFolderIn(member)}` : 'sync .';
+  return {
+    kind: 'data',
+    folder: (suffix) => (suffix ? `member.${suffix}` : live),
+    isWhole: (folder) => hasFiles(folder, needed),
+    isInUse: `[ -e ${live} ]`,
+    moveOut: (suffix) => [`mv -T ${live} member.${suffix}`, syncing],
+    moveIn: (suffix) => [
+      // A start script may have deleted the data folder since the repair began.
+      ...(isBeside ? createFolders(member) : []),
+      // An empty one would keep its owner, who may be root.
+      `rmdir member.${suffix} 2>/dev/null || mv -T member.${suffix} ${live}`,
+      syncing,
+    ],
+  };
+}
 
 /** The files in the folder with this suffix belong to the live log. */
 export const inTransit = 'moving';
@@ -70,16 +84,24 @@ export const settleLog = (member: Folders): string[] =>
   hasSeparateLog(member) ? when(`[ -d ${transit} ]`, arrive) : [];
 
 /** Comes before any move, and fails unless the member is stopped. */
-export const beforeMoving = (member: Folders): string[] => [
-  // etcd locks its database, however it was started.
-  '[ ! -e member/snap/db ] || flock -w 10 member/snap/db true ||',
-  `  ${refuse(`An etcd still has its data in ${member.dataFolder} open. Stop that process.`)}`,
-  ...(member.runner?.kind === 'stateful-pod' ? [takeNotesAlong] : []),
-];
+export function beforeMoving(member: Folders): string[] {
+  const database = `${liveIn(member)}/snap/db`;
+  const isImage = member.runner?.kind === 'stateful-pod' || member.runner?.kind === 'container';
+  return [
+    // etcd locks its database, however it was started.
+    `[ ! -e ${database} ] || flock -w 10 ${database} true ||`,
+    `  ${refuse(`An etcd still has its data in ${member.dataFolder} open. Stop that process.`)}`,
+    ...(isImage ? takingNotesAlong(member) : []),
+  ];
+}
 
 /** Bitnami's start script notes the member's id, and its removal. It fails, or deletes the data, if that is another one. */
-const takeNotesAlong =
-  'for note in member_id new_member_envs ../member_removal.log; do [ ! -f $note ] || { mkdir -p member; mv $note member/; }; done';
+const takingNotesAlong = (member: Folders): string[] => [
+  'for name in member_id new_member_envs ../member_removal.log; do',
+  `  note=${dataFolderIn(member)}/$name`,
+  `  [ ! -f "$note" ] || { mkdir -p ${liveIn(member)}; mv "$note" ${liveIn(member)}/; }`,
+  'done',
+];
 
 /**
  * Empties the live folder. If the suffix is taken, something has started etcd on the empty folder, such as a reboot in the

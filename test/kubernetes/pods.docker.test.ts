@@ -121,6 +121,10 @@ function withShape(shape: Shape): void {
 
 async function replacesEmptied(pod: string): Promise<void> {
   await etcd.loseVolume(pod);
+  await replaces(pod);
+}
+
+async function replaces(pod: string): Promise<void> {
   expect((await namesLost(pod)).commands).toEqual([`drill replace ${pod} --on 'my pods.yaml'`]);
   await perform('replace', pod, ...on, '--yes');
   expect(await valueOn(pod, '/shop/cart')).toBe('three apples');
@@ -361,6 +365,11 @@ describe('with a password and a start script', () => {
     );
     container.image = image;
     await create('password', ...items);
+    const asJob = ['--subresource=portforward', '--as=system:serviceaccount:password:drill'];
+    const mayReach = (pod: string) => etcd.kubectl('auth', 'can-i', 'get', `pods/${pod}`, ...asJob);
+    // After the StatefulSet has grown to seven members, but no other pod.
+    expect(await mayReach('etcd-6')).toBe('yes');
+    await expect(mayReach('shop-0')).rejects.toMatchObject({ stdout: 'no' });
     await etcd.kubectl('create', 'job', 'tonight', '--from=cronjob/etcd-backup');
     const phase = await until('the job', 180_000, async () => {
       const phases = await etcd.kubectl(
@@ -392,6 +401,30 @@ describe('with a password and a start script', () => {
       /^saved (.+)$/m.exec(await exits(2, 'rescue', ...on, '--to', 'backups')) ?? [];
     await perform('restore', saved, ...on, '--yes');
     for (const pod of pods) expect(await valueOn(pod, '/shop/order')).toBe('paid');
+  });
+});
+
+describe('with a script that tries etcd first, and a hook that does nothing', () => {
+  withShape('guarded');
+
+  const onHostOf = (pod: number, script: string): Promise<string> =>
+    runOn(cluster.names[pod] ?? '', `cd /srv/volumes/guarded; ${script}`);
+
+  test('a pod whose script hangs on an emptied volume is named and replaced', async () => {
+    await etcd.loseVolume('etcd-2');
+    await until('the script to hang', 120_000, async () => {
+      const log = await etcd.kubectl('logs', 'etcd-2');
+      return (log.includes('is healthy') && !log.includes('"level":"info"')) || undefined;
+    });
+    await replaces('etcd-2');
+  });
+
+  test('the old data of a running member outlives its removal, and its data folder', async () => {
+    expect(await perform('replace', 'etcd-1', ...on, '--yes')).toMatch(
+      /✓ Stop etcd-1.*✓ Remove etcd-1.*old data is in \/store\/data\.drill\/member\.replaced-/s,
+    );
+    expect(await onHostOf(1, 'ls -A data')).toBe('member');
+    expect(await onHostOf(1, 'ls data.drill/member.replaced-*/wal')).toContain('.wal');
   });
 });
 

@@ -1,9 +1,14 @@
-import { mkdir, rm } from 'node:fs/promises';
+import { mkdir, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describeMember } from '../../cluster/external/describe/describe-member.ts';
-import { type MemberDescription, runsAs } from '../../cluster/external/describe/description.ts';
+import {
+  guessedFolder,
+  type MemberDescription,
+  runsAs,
+} from '../../cluster/external/describe/description.ts';
 import { machineName, type MemberLocation } from '../../cluster/external/identify-members.ts';
 import { openClient } from '../../etcd/client.ts';
+import { knowsDataFolder } from '../../etcd/settings.ts';
 import { allSettled } from '../../lib/all-settled.ts';
 import { codeOf, DrillError, messageOf } from '../../lib/errors.ts';
 import { NotWritten, writeStream } from '../take/write-stream.ts';
@@ -86,6 +91,8 @@ async function copyOne(
     await rm(snap, { recursive: true });
   }
   await copyLog(files, to);
+  if (!knowsDataFolder(member.invocation) && (await readdir(join(to, 'wal'))).length === 0)
+    throw guessedFolder(member);
   // A member that seems stopped may be between two restarts.
   await settleLog(join(to, 'wal'), () => copyLog(files, to));
   const state = isRunning ? 'running' : 'stopped';

@@ -1,5 +1,5 @@
 import { quoted } from '../../lib/advice.ts';
-import { hasSeparateLog } from '../../repair/data-folder.ts';
+import { hasSeparateLog, workFolderOf } from '../../repair/data-folder.ts';
 import type { Planned } from '../../repair/restore/shared-steps.ts';
 import { suffixes } from '../../repair/restore/state.ts';
 import type { Site } from '../../repair/restore/survey.ts';
@@ -31,12 +31,13 @@ export function oldDataLines({ plan, survey }: Pick<Planned, 'plan' | 'survey'>)
 
 /** A pod has no shell or `tar` of its own to copy with. */
 function copyCommand({ name, host: { member } }: Site, folder: string): string[] {
-  const { runner, dataFolder } = member;
+  const { runner } = member;
+  const from = workFolderOf(member);
   const to = quoted(name);
   if (runner.kind === 'stateful-pod') return [];
   const copy =
     runner.kind === 'container'
-      ? `docker cp ${quoted(`${runner.container}:${dataFolder}/${folder}`)} ${to}/`
-      : `ssh ${quoted(runner.host)} ${quoted(`sudo tar -C ${quoted(dataFolder)} -c ${folder}`)} | tar -x -C ${to}`;
+      ? `docker cp ${quoted(`${runner.container}:${from}/${folder}`)} ${to}/`
+      : `ssh ${quoted(runner.host)} ${quoted(`sudo tar -C ${quoted(from)} -c ${folder}`)} | tar -x -C ${to}`;
   return [`  mkdir -p -m 700 ${to} && ${copy}`];
 }

@@ -5,6 +5,7 @@ import { settingOf } from '../../etcd/settings.ts';
 import { advice } from '../../lib/advice.ts';
 import { amount } from '../../lib/format.ts';
 import { listed, nameList } from '../../lib/listed.ts';
+import { workFolderOf } from '../../repair/data-folder.ts';
 import { hasLiveData } from '../../repair/restore/member-state.ts';
 import { absentMembers } from '../../repair/restore/plan.ts';
 import { hasMovedData, isBegun } from '../../repair/restore/progress.ts';
@@ -53,7 +54,10 @@ function siteLine(site: Site): string {
 
 /** `The old data is in /var/lib/etcd/member.before-… on each host.` */
 export function asideText(which: string, sites: readonly Site[], suffix: string): string {
-  const byFolder = Map.groupBy(sites, ({ host }) => `${host.member.dataFolder}/member.${suffix}`);
+  const byFolder = Map.groupBy(
+    sites,
+    ({ host }) => `${workFolderOf(host.member)}/member.${suffix}`,
+  );
   const places = [...byFolder].map(([folder, there]) => `${folder} of ${nameList(there)}`);
   return places.length === 0 ? '' : `The ${which} data is in ${listed(places)}.`;
 }

@@ -27,6 +27,10 @@ const kubernetes = z.strictObject({
   namespace: name.describe('The namespace of the pods'),
   secret: name.optional().describe('A Secret with `tls.crt` and `tls.key`, or with `password`'),
   toolbox: file.optional().describe('The image of ephemeral containers'),
+  allowPreStop: z
+    .boolean()
+    .optional()
+    .describe('Stop pods even if their `preStop` hook may remove the member'),
 });
 
 /** A cluster that drill did not start, as `drill attach --save` writes it. */

@@ -11,6 +11,7 @@ import { BrokenSettings, namesEtcd, parseFile } from './etcd-settings.ts';
 import { hasLostMount, lostMount } from './missing-files.ts';
 import { parseSettings } from './parse-settings.ts';
 import { readProcess } from './read-process.ts';
+import { withScriptDefaults } from './script-defaults.ts';
 
 /** How a container starts etcd. Throws `BrokenSettings` if its configuration file would stop the next start. */
 export async function readInvocation(
@@ -20,7 +21,7 @@ export async function readInvocation(
   // Even a program called `etcd` may be a script that adds flags.
   const seen = await readProcess(engine.docker.getContainer(info.Id)).catch(() => undefined);
   const guess = async () => {
-    const declared = await withFile(engine, info, invocationOf(info));
+    const declared = await withFile(engine, info, withScriptDefaults(info, invocationOf(info)));
     return { ...declared, isGuess: seen !== undefined || !namesEtcd(declared.command) };
   };
   if (seen === undefined) return guess();

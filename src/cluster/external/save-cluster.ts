@@ -51,11 +51,18 @@ export async function saveCluster(
   );
 }
 
-const namespaceOf = ({ context, namespace, secret, toolbox }: Namespace): Namespace => ({
+const namespaceOf = ({
   context,
   namespace,
   secret,
   toolbox,
+  allowPreStop,
+}: Namespace): Namespace => ({
+  context,
+  namespace,
+  secret,
+  toolbox,
+  allowPreStop,
 });
 
 /** Whether the file has the endpoint, container or pod of a member. A host may run members of several clusters. */

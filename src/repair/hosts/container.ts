@@ -3,12 +3,13 @@ import { labels } from '../../docker/engine.ts';
 import { quoted } from '../../lib/advice.ts';
 import { openProgramShell, programShell, refuse, type Shell } from '../shell.ts';
 import { type Command, command } from '../step.ts';
+import { withWorkFolder } from '../work-folder.ts';
 import { graceSeconds, type Host, toolWithinMs } from './host.ts';
 
 /** A member in a container of Docker or Compose. `shellImage` has `sh`, which the member's own image may lack. */
 export async function containerHost(
   member: MemberDescription,
-  { container: name, image }: Container,
+  { container: name, image, hasScript }: Container,
   shellImage: string,
   opened: AsyncDisposableStack,
 ): Promise<Host> {
@@ -30,7 +31,7 @@ export async function containerHost(
   ];
   const files = await openProgramShell(name, beside('sh', shellImage), opened);
   return {
-    member,
+    member: hasScript ? await withWorkFolder(member, files) : member,
     files,
     checks: [volumeCheckOf(member, files)],
     // After `docker stop`, no restart policy applies.

@@ -3,24 +3,29 @@ import type {
   StatefulPod,
 } from '../../cluster/external/describe/description.ts';
 import type { PodName } from '../../cluster/external/pods/api.ts';
+import { startEphemeral, stateOfEphemeral } from '../../cluster/external/pods/ephemeral.ts';
 import {
-  execWords,
-  startEphemeral,
-  stateOfEphemeral,
-} from '../../cluster/external/pods/ephemeral.ts';
-import { controllerOf, readLog } from '../../cluster/external/pods/etcd-container.ts';
-import { filesContainer, like } from '../../cluster/external/pods/files-container.ts';
+  controllerOf,
+  mayHaveScript,
+  readLog,
+} from '../../cluster/external/pods/etcd-container.ts';
+import { like } from '../../cluster/external/pods/files-container.ts';
 import { lacksOfStop } from '../../cluster/external/pods/lacks-of-stop.ts';
 import { awaitStopped, startEtcd } from '../../cluster/external/pods/lifecycle.ts';
+import type { RunInImage } from '../../cluster/external/pods/pre-stop-hook.ts';
 import type { EtcdPod } from '../../cluster/external/pods/read-pod.ts';
+import { retried } from '../../cluster/external/pods/retry.ts';
 import { lacksRight, missingRights } from '../../cluster/external/pods/rights.ts';
+import { awaitScript } from '../../cluster/external/pods/start-script.ts';
 import { statefulSetOf } from '../../cluster/external/pods/stateful-set.ts';
 import { waitOnPod } from '../../cluster/external/pods/wait-on-pod.ts';
-import { DrillError } from '../../lib/errors.ts';
+import { DrillError, ifForUser } from '../../lib/errors.ts';
 import { listed } from '../../lib/listed.ts';
-import { outputOf, programShell, type Shell } from '../shell.ts';
+import { outputOf, type Shell } from '../shell.ts';
 import type { Command } from '../step.ts';
+import { withWorkFolder } from '../work-folder.ts';
 import { type Host, toolWithinMs } from './host.ts';
+import { runBesidePod } from './pod-files-shell.ts';
 
 /** A member in a pod of a StatefulSet. Throws a `DrillError` if drill must not, or cannot, stop it. */
 export async function statefulPodHost(
@@ -30,28 +35,29 @@ export async function statefulPodHost(
 ): Promise<Host> {
   const { etcd } = runner;
   const { where } = etcd;
-  const why = await whyNotRepair(etcd, isOperatorPaused);
+  const inImage: RunInImage = (words) =>
+    runTool(runner, words).catch((error: unknown) => void ifForUser(error));
+  const why = await whyNotRepair(etcd, isOperatorPaused, inImage);
   if (why !== undefined) throw new DrillError(`Cannot repair ${where.name}: ${why}.`);
+  const files = { run: runBesidePod(etcd), print: refuseScript };
   return {
-    member,
-    files: {
-      async run(request) {
-        const words = execWords(where, await filesContainer(etcd), 'sh');
-        return programShell(where.name, words).run(request);
-      },
-      print: refuseScript,
-    },
+    member: mayHaveScript(etcd.container) ? await withWorkFolder(member, files) : member,
+    files,
     checks: [],
     stop: byApi(() => awaitStopped(where, 'repair')),
-    start: byApi(() => startEtcd(where)),
+    start: byApi(async () => {
+      await startEtcd(where);
+      await awaitScript(etcd);
+    }),
     tool: (words) => byApi(() => runTool(runner, words)),
   };
 }
 
-export async function whyNotRepair(etcd: EtcdPod, isOperatorPaused: boolean) {
+/** Why drill must not, or cannot, stop a pod for a repair. Without `inImage`, it only reads, and adds no container. */
+export async function whyNotRepair(etcd: EtcdPod, isOperatorPaused: boolean, inImage?: RunInImage) {
   const { where, pod } = etcd;
   const missing = (await missingRights(where, where.name)).filter((right) => right !== 'eviction');
-  const { access, stop, deletion, hold } = await lacksOfStop(etcd, missing);
+  const { access, stop, deletion, hold } = await lacksOfStop(etcd, missing, inImage);
   if ((access ?? stop) !== undefined) return access ?? stop;
   const operator = controllerOf(await statefulSetOf(where, pod));
   if (operator && !isOperatorPaused)
@@ -89,4 +95,4 @@ export async function runTool(
 }
 
 export const printedBy = async (pod: PodName, container: string): Promise<string> =>
-  (await readLog(pod, container, { tailLines: '3000' })).join('\n');
+  (await retried(() => readLog(pod, container, { tailLines: '3000' }))).join('\n');

@@ -9,6 +9,7 @@ import {
 import { like, locate } from '../../cluster/external/pods/files-container.ts';
 import { awaitSuccessor, deletePod } from '../../cluster/external/pods/lifecycle.ts';
 import type { EtcdPod } from '../../cluster/external/pods/read-pod.ts';
+import { retried } from '../../cluster/external/pods/retry.ts';
 import { DrillError } from '../../lib/errors.ts';
 import { byApi, printedBy } from '../hosts/stateful-pod.ts';
 import type { JoinSettings } from './join-settings.ts';
@@ -31,16 +32,16 @@ export function ephemeralJoiner({ etcd, image }: StatefulPod, settings: JoinSett
       started = await startEphemeral(where, { ...spec, purpose: 'join', image, command, env });
     }),
     check: byApi(async () => {
-      const { terminated } = await stateOfEphemeral(where, started);
+      const { terminated } = await retried(() => stateOfEphemeral(where, started));
       if (terminated === undefined) return;
       const lines = (await printedBy(where, started)).split('\n');
       const { line = terminated.message } = exitIn({ lines, code: terminated.exitCode });
       throw new DrillError(`etcd exited while it joined: ${line}`);
     }),
     stop: byApi(async () => {
-      const pod = await findPod(where);
+      const pod = await retried(() => findPod(where));
       if (pod === undefined || runningIn(pod, 'join').length === 0) return;
-      await deletePod(where, pod);
+      await retried(() => deletePod(where, pod));
       await awaitSuccessor(where, pod);
     }),
     restartsHost: true,

@@ -1,6 +1,6 @@
 import { initialCluster, type PlannedMember } from '../../backup/restore/planned-member.ts';
 import { restoreArguments, type RestoreTool, restoreTool } from '../../etcd/restore-tool.ts';
-import { type Folders, hasSeparateLog, ownerOf } from '../data-folder.ts';
+import { type Folders, hasSeparateLog, ownerOf, workFolderOf } from '../data-folder.ts';
 import type { DataHost } from '../hosts/data-host.ts';
 import type { Command } from '../step.ts';
 import { storesOf } from '../stores.ts';
@@ -8,7 +8,7 @@ import { moves, moving, requireSource } from './moves.ts';
 import { type RestoreId, suffixes, tagOf } from './state.ts';
 
 // Every restore stages and places its data with these commands, in this order: that of a drill, of a rehearsal, of
-// `--member` and of `--on`. The lines run in the data folder, and `attempt` is a folder in it that the caller removes.
+// `--member` and of `--on`. The lines run in the work folder, and `attempt` is a folder in it that the caller removes.
 
 /** What the restore tool makes of a backup. */
 export interface NewCluster {
@@ -32,7 +32,7 @@ export function restoring(
   backupPath: string,
   attempt: string,
 ): Command {
-  const { name, dataFolder } = host.member;
+  const { name } = host.member;
   return host.tool([
     program ?? restoreTool(version, {}).program,
     ...restoreArguments({
@@ -41,7 +41,7 @@ export function restoring(
       peerUrls: members.find((member) => member.name === name)?.peerUrls ?? [],
       cluster: initialCluster(members),
       token,
-      dataDir: `${dataFolder}/${attempt}/data`,
+      dataDir: `${workFolderOf(host.member)}/${attempt}/data`,
       walDir: undefined,
       bump: bump || undefined,
       isRaw,

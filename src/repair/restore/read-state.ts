@@ -2,7 +2,7 @@ import { taggedLines } from '../../cluster/external/tagged-lines.ts';
 import { quoted } from '../../lib/advice.ts';
 import { DrillError } from '../../lib/errors.ts';
 import { parseJson } from '../../lib/parse-json.ts';
-import { findLog } from '../data-folder.ts';
+import { findLog, workFolderOf } from '../data-folder.ts';
 import type { Host } from '../hosts/host.ts';
 import { command, runCommand } from '../step.ts';
 import { inTransit, type Store, storesOf } from '../stores.ts';
@@ -14,7 +14,7 @@ export async function readState({ member, files }: Host): Promise<HostState> {
   const stores = storesOf(member);
   const output = await runCommand(
     command(files, [
-      `cd ${quoted(member.dataFolder)} 2>/dev/null || exit 0`,
+      `{ cd ${quoted(workFolderOf(member))} || cd ${quoted(member.dataFolder)}; } 2>/dev/null || exit 0`,
       '! command -v flock >/dev/null || { exec 9<. && flock 9; }',
       ...findLog(member),
       ...stores.flatMap(printFolders),
@@ -31,7 +31,7 @@ export async function readState({ member, files }: Host): Promise<HostState> {
     const { data: plan } = planSchema.safeParse(parseJson(json));
     if (plan) return { plan, marks: marks.split(' '), beganAtMs: 1000 * Number(seconds) };
     throw new DrillError(
-      `A file restore-*/plan.json in ${member.dataFolder} of ${member.name} is damaged, or from a newer drill. If no restore is going on, move that folder away.`,
+      `A file restore-*/plan.json in ${workFolderOf(member)} of ${member.name} is damaged, or from a newer drill. If no restore is going on, move that folder away.`,
     );
   });
   const state = {

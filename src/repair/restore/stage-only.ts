@@ -5,6 +5,7 @@ import { allSettled } from '../../lib/all-settled.ts';
 import { DrillError, ifForUser } from '../../lib/errors.ts';
 import { nameList } from '../../lib/listed.ts';
 import type { Verdict } from '../../record/verdict.ts';
+import { workFolderOf } from '../data-folder.ts';
 import type { Host } from '../hosts/host.ts';
 import { type RepairLock, underLock } from '../lock.ts';
 import { type Command, command, runCommand, type Step } from '../step.ts';
@@ -108,7 +109,7 @@ const endingTool = ({ files, member }: Host): Command =>
   command(
     files,
     [
-      `folder=${quoted(`${member.dataFolder}/${stateFolder({ id: stageOnlyId })}`)}`,
+      `folder=${quoted(`${workFolderOf(member)}/${stateFolder({ id: stageOnlyId })}`)}`,
       'for pid in $(grep -lsF -e "--data-dir=$folder/" /proc/[0-9]*/cmdline | cut -d / -f 3); do',
       '  kill "$pid" 2>/dev/null || true',
       'done',

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import type { PeekedSnapshot } from '../../backup/snapshot/open-snapshot.ts';
 import { hashBytes } from '../../backup/snapshot/snapshot-file.ts';
 import { quoted } from '../../lib/advice.ts';
-import type { Folders } from '../data-folder.ts';
+import { type Folders, workFolderOf } from '../data-folder.ts';
 import { type Host, toolWithinMs } from '../hosts/host.ts';
 import { type RepairLock, underLock } from '../lock.ts';
 import { refuse } from '../shell.ts';
@@ -56,7 +56,7 @@ function making(host: Host, { plan, summary, restorer }: Staging, attempt: strin
   const { member, files } = host;
   const { program, version, here: tool } = restorer;
   const cluster = { ...plan, token: tokenOf(plan), isRaw: summary.isRaw, program, version };
-  const folder = `${member.dataFolder}/${attempt}`;
+  const folder = `${workFolderOf(member)}/${attempt}`;
   if (tool) {
     const restore = { backup: summary, cluster, name: member.name, tool };
     return [restoringFromHere(host, restore, `${folder}/data/member`)];

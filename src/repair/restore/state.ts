@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { Store } from '../stores.ts';
 
-// The state of a restore is on the hosts, so any machine can go on with it or undo it. Each data folder has the plan and
+// The state of a restore is on the hosts, so any machine can go on with it or undo it. Each work folder has the plan and
 // the marks in `restore-ID`. Where the data is, only the folders tell.
 
 const names = z.array(z.string());
@@ -59,7 +59,7 @@ export const tagPrefix = 'restored-by-';
 
 export const tagOf = ({ id }: RestoreId): string => `${tagPrefix}${id}`;
 
-/** Succeeds in a data folder that has the mark. */
+/** Succeeds in a work folder that has the mark. */
 export const isMarked = (plan: Plan, mark: Mark): string => `[ -e ${stateFolder(plan)}/${mark} ]`;
 
 export const marking = (plan: Plan, mark: Mark): string[] => [

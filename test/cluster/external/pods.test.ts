@@ -49,13 +49,9 @@ describe('a pod is not ended', () => {
       ...changes,
     } as EtcdPod);
   const claimed = ['--data-dir=/data/etcd'];
-  const withHook = (...command: string[]) => ({
-    container: { ...container, lifecycle: { preStop: { exec: { command } } } },
-  });
 
-  test('unless a claim has its data, and its hook only sleeps', () => {
-    expect(why(claimed)).toBeUndefined();
-    expect(why(claimed, withHook('/bin/sh', '-c', 'sleep 5'))).toBeUndefined();
+  test('unless a claim has its data', async () => {
+    expect(await why(claimed)).toBeUndefined();
   });
 
   test.for([
@@ -63,33 +59,27 @@ describe('a pod is not ended', () => {
     [['--data-dir=/database']],
     [[...claimed, '--wal-dir=/wal']],
     [[]],
-  ])('with %j', ([flags = []]) => {
-    expect(why(flags)).toContain('no persistent volume claim');
+  ])('with %j', async ([flags = []]) => {
+    expect(await why(flags)).toContain('no persistent volume claim');
   });
 
-  test('with another hook', () => {
-    expect(why(claimed, withHook('sh', '-c', 'sleep 5; etcdctl member remove 1'))).toContain(
-      'preStop',
-    );
-  });
-
-  test('if its script may restore it', () => {
+  test('if its script may restore it', async () => {
     const variables = new Map([['ETCD_DISASTER_RECOVERY', 'yes']]);
-    expect(why(claimed, { variables })).toContain('disasterRecovery');
+    expect(await why(claimed, { variables })).toContain('disasterRecovery');
   });
 
-  test('without a StatefulSet', () => {
+  test('without a StatefulSet', async () => {
     const bare = { ...pod, metadata: { name: 'etcd-0', uid: '1' } };
-    expect(why(claimed, { pod: bare })).toContain('no StatefulSet');
+    expect(await why(claimed, { pod: bare })).toContain('no StatefulSet');
   });
 
-  test('if a script chooses the folder', () => {
+  test('if a script chooses the folder', async () => {
     const invocation = {
       command: ['sh', '-c', 'etcd --data-dir $DIR'],
       environment: [],
       isGuess: true,
     };
-    expect(why([], { invocation })).toContain('cannot tell');
+    expect(await why([], { invocation })).toContain('cannot tell');
   });
 });
 

@@ -3,24 +3,20 @@ import { DrillError } from '../../../src/lib/errors.ts';
 import { type Random, seededRandom } from '../../../src/lib/random.ts';
 import { plansIn } from '../../../src/repair/restore/progress.ts';
 import { copyOf, find, type Hosts, names, newHosts, remove, useHosts } from './hosts.ts';
-import { everywhere, perform, performOne, restoredBy, serving, undoAll } from './perform.ts';
+import {
+  everywhere,
+  interruptions,
+  perform,
+  performOne,
+  restoredBy,
+  serving,
+  undoAll,
+} from './perform.ts';
 import { lapseLocks, type Repair, replace, restore, surveyOf, undo } from './repairs.ts';
 
 // The real shell steps of `restore`, `--undo` and `replace`, on temporary folders. The rules are checked after every command.
 
 useHosts();
-
-/** Copies of the hosts as they are after each command. Commands that leave nothing new give no copy. */
-async function interruptions(hosts: Hosts, { commands }: Repair): Promise<Hosts[]> {
-  const copies = new Map<string, Hosts>();
-  for (const command of commands) {
-    await performOne(hosts, command);
-    const state = [...find(hosts, '*/*/{*,restore-*/*}'), ...hosts.running].join();
-    if (!copies.has(state)) copies.set(state, copyOf(hosts));
-  }
-  for (const copy of copies.values()) lapseLocks(copy);
-  return [...copies.values()];
-}
 
 describe('interrupted after each command', () => {
   let first: Repair;

@@ -33,6 +33,8 @@ export interface Hosts {
   readonly startedEmpty: string[];
   /** In the next command, the write with this number fails. */
   failingWrite?: number | undefined;
+  /** Repairs keep their files beside the data folders. */
+  hasWorkFolders?: boolean;
 }
 
 export const names = ['m1', 'm2', 'm3'] as const;
@@ -134,6 +136,7 @@ export function hostOf(hosts: Hosts, name: string): Host {
       clientUrls: [],
       dataFolder,
       logFolder,
+      ...(hosts.hasWorkFolders && { workFolder: `${dataFolder}.drill` }),
       tls: {},
       owner: `${process.getuid?.()}:${process.getgid?.()}`,
       program: 'etcd',

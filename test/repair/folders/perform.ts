@@ -1,6 +1,6 @@
 import { expect } from 'vitest';
 import { runCommand } from '../../../src/repair/step.ts';
-import { find, type Hosts, liveFiles, names } from './hosts.ts';
+import { copyOf, find, type Hosts, liveFiles, names } from './hosts.ts';
 import { lapseLocks, type Repair, undo } from './repairs.ts';
 import { brokenRules } from './rules.ts';
 
@@ -33,6 +33,18 @@ export async function perform(
     lapseLocks(hosts);
   }
   return repair;
+}
+
+/** Copies of the hosts as they are after each command. Commands that leave nothing new give no copy. */
+export async function interruptions(hosts: Hosts, { commands }: Repair): Promise<Hosts[]> {
+  const copies = new Map<string, Hosts>();
+  for (const command of commands) {
+    await performOne(hosts, command);
+    const state = [...find(hosts, '*/*/{*,restore-*/*}'), ...hosts.running].join();
+    if (!copies.has(state)) copies.set(state, copyOf(hosts));
+  }
+  for (const copy of copies.values()) lapseLocks(copy);
+  return [...copies.values()];
 }
 
 /** The data that each member runs on. */

@@ -5,7 +5,7 @@ import { extract } from 'tar-stream';
 import { docker, isGone } from '../../../docker/docker-errors.ts';
 import type { Engine } from '../../../docker/engine.ts';
 import { inspectMember } from '../find-containers.ts';
-import { readInvocation } from '../read-invocation.ts';
+import { invocationOf, readInvocation } from '../read-invocation.ts';
 import { describeSettings, type MemberDescription } from './description.ts';
 
 /** The member that a container starts. */
@@ -26,7 +26,13 @@ export async function describeContainer(engine: Engine, id: string): Promise<Mem
       ownerOf(engine.docker.getContainer(info.Id), Config.User, settings.dataFolder),
     ),
     isRunning: State.Running && !State.Restarting,
-    runner: { kind: 'container', container, image: info.Image, hasVolume },
+    runner: {
+      kind: 'container',
+      container,
+      image: info.Image,
+      hasVolume,
+      hasScript: !invocationOf(info).isLiteral,
+    },
   };
 }
 

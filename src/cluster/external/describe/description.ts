@@ -6,6 +6,7 @@ import {
   settingOf,
   urlsIn,
 } from '../../../etcd/settings.ts';
+import { DrillError } from '../../../lib/errors.ts';
 import type { EtcdPod } from '../pods/read-pod.ts';
 
 /** How a member is installed, whether or not it runs. */
@@ -18,6 +19,8 @@ export interface MemberDescription {
   readonly dataFolder: string;
   /** Its write-ahead log, seen from the same place: `--wal-dir`, or `member/wal` in the data folder. */
   readonly logFolder: string;
+  /** Where a repair keeps its lock, its state and the data that etcd does not use, if not in the data folder. Only a `Host` sets it. */
+  readonly workFolder?: string;
   /** The files that its TLS settings name, seen from the same place. */
   readonly tls: Partial<Record<(typeof tlsSettings)[number], string>>;
   /** `uid:gid` that its files need; empty if only the owner of its folder tells. */
@@ -56,6 +59,8 @@ export interface Container {
   readonly image: string;
   /** Its data folder is in a volume or a folder of the host, so that other containers can mount it. */
   readonly hasVolume: boolean;
+  /** Its first program is not etcd. */
+  readonly hasScript?: boolean;
 }
 
 /** A pod that drill reaches through Kubernetes. Its paths are those in drill's containers there. */
@@ -99,6 +104,12 @@ export function describeSettings(invocation: EtcdInvocation, locate: (path: stri
 /** The first word with this name: later ones may be the data folder. */
 const isProgram = (word: string): boolean =>
   !word.startsWith('-') && /^etcd(?:-v?\d[\d.]*)?$/.test(posix.basename(word));
+
+/** A missing folder proves nothing if drill has only guessed it. */
+export const guessedFolder = ({ name, dataFolder }: MemberDescription): DrillError =>
+  new DrillError(
+    `A script chooses the data folder of ${name}, and drill finds no data in ${dataFolder}, which it has guessed. Name the folder in ETCD_DATA_DIR, or copy it and pass the copy to \`drill rescue\`.`,
+  );
 
 /** For people: `etcd.service on etcd-1`. */
 export function runsAs({ runner }: MemberDescription): string {

@@ -6,6 +6,7 @@ import { meaningOf } from '../../../explain/read/messages.ts';
 import { unwrap } from '../../../explain/read/unwrap.ts';
 import { namesCause } from '../../../diagnosis/down/exit-causes.ts';
 import type { Exit, SilentMachine } from '../../../diagnosis/state/silent-member.ts';
+import { knowsDataFolder } from '../../../etcd/settings.ts';
 import { quoted } from '../../../lib/advice.ts';
 import { inUsualFormat } from '../../parse-log.ts';
 import type { Session } from '../../session.ts';
@@ -14,7 +15,13 @@ import { readPodLog } from '../pod-log.ts';
 import { lastStartOfUnit } from '../unit-exit.ts';
 import { withoutRequests } from '../without-requests.ts';
 import { tracesOfPod } from './describe-stateful-pod.ts';
-import type { Container, MemberDescription, StaticPod, Unit } from './description.ts';
+import {
+  type Container,
+  guessedFolder,
+  type MemberDescription,
+  type StaticPod,
+  type Unit,
+} from './description.ts';
 
 /** What the last start of a member printed, and how it ended. */
 export interface LastStart extends Omit<Exit, 'line'> {
@@ -35,6 +42,9 @@ export async function readEnd(
   shell: Session | undefined,
 ): Promise<Omit<SilentMachine, 'runsAs' | 'dataFolder'>> {
   const { hasData, start, showLog, isRunning, ...last } = await tracesOf(member, shell);
+  // The log of a pod tells whether etcd found data, wherever that is.
+  const isByFolder = member.runner.kind !== 'stateful-pod';
+  if (!hasData && isByFolder && !knowsDataFolder(member.invocation)) throw guessedFolder(member);
   return { hasData, start, showLog, ...(!isRunning && { exit: exitIn(last) }) };
 }
 

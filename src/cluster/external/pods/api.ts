@@ -16,6 +16,8 @@ export interface Namespace {
   readonly toolbox?: string | undefined;
   /** The Secret with a certificate or a password for clients. */
   readonly secret?: string | undefined;
+  /** The user lets drill stop pods whatever their `preStop` hook does. */
+  readonly allowPreStop?: boolean | undefined;
 }
 
 /** A pod by its name, which outlives each of its instances. */

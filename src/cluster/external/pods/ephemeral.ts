@@ -1,8 +1,10 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
+import { execa } from 'execa';
 import { DrillError } from '../../../lib/errors.ts';
 import { ask, asTrial, findPod, kubectl, pathOf, type PodName } from './api.ts';
 import type { Container, ContainerState, Pod, SecurityContext } from './objects.ts';
+import { retried } from './retry.ts';
 import { waitOnPod } from './wait-on-pod.ts';
 
 /** A container that drill adds to a running pod. It cannot be removed, only end. */
@@ -55,10 +57,10 @@ export async function addEphemeral(
     command: command.map(literal),
     env: env.map((each) => ({ ...each, value: literal(each.value ?? '') })),
   };
-  await ask(pod, `${pathOf(pod)}/ephemeralcontainers${isTrial ? asTrial : ''}`, {
-    method: 'PATCH',
-    body: { spec: { ephemeralContainers: [container] } },
-  });
+  const body = { spec: { ephemeralContainers: [container] } };
+  const path = `${pathOf(pod)}/ephemeralcontainers${isTrial ? asTrial : ''}`;
+  // With the same name, a second request adds no second container.
+  await retried(() => ask(pod, path, { method: 'PATCH', body }));
   return name;
 }
 
@@ -82,6 +84,22 @@ export const runningIn = (pod: Pod | undefined, purpose: Ephemeral['purpose']): 
 /** The words that run a program in a container, with input. */
 export const execWords = (pod: PodName, container: string, ...command: readonly string[]) =>
   kubectl(pod, 'exec', '-i', pod.name, '-c', container, '--', ...command);
+
+/** What a program prints in a running container. Undefined if it fails, or if drill may not run it. */
+export async function askContainer(
+  pod: PodName,
+  container: string,
+  command: readonly string[],
+): Promise<string | undefined> {
+  const [program, ...words] = execWords(pod, container, ...command);
+  const { failed, stdout } = await execa(program, words, {
+    stdin: 'ignore',
+    reject: false,
+    stripFinalNewline: false,
+    timeout: 20_000,
+  });
+  return failed ? undefined : stdout;
+}
 
 /** Its input closes when drill exits. It runs detached, so that Ctrl-C does not reach it. */
 export function runInPod(pod: PodName, container: string, ...command: string[]): ChildProcess {

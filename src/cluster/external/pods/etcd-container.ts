@@ -1,3 +1,4 @@
+import { posix } from 'node:path';
 import { DrillError } from '../../../lib/errors.ts';
 import { namesEtcd } from '../etcd-settings.ts';
 import { ifStatus, pathOf, type PodName, readAnswer, send } from './api.ts';
@@ -21,6 +22,10 @@ export function etcdContainerOf(pod: Pod): Container {
     `drill finds no etcd in the pod ${pod.metadata.name}: no container is called etcd, starts it, or has the port 2380. Name the StatefulSet of etcd.`,
   );
 }
+
+/** Without a command, the image decides, and may have a script. */
+export const mayHaveScript = ({ command = [], args = [] }: Container): boolean =>
+  posix.basename([...command, ...args][0] ?? '') !== 'etcd';
 
 /** Undefined until a kubelet has the pod. */
 export const etcdStatusOf = (pod: Pod | undefined): ContainerStatus | undefined =>

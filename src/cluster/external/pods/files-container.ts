@@ -18,7 +18,7 @@ const started = new Map<string, Promise<string>>();
 
 /** The name of a container with a shell and the volumes of etcd. It runs whether or not etcd does, until drill ends. */
 export function filesContainer(etcd: EtcdPod): Promise<string> {
-  const key = pathOf(etcd.where);
+  const key = `${etcd.where.context} ${pathOf(etcd.where)}`;
   const forget = (): void => void started.delete(key);
   const container =
     started.get(key) ??

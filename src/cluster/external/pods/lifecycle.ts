@@ -2,6 +2,7 @@ import type { Stopper } from '../control/stopper.ts';
 import { ask, findPod, ifStatus, kubectlText, pathOf, type PodName, asTrial } from './api.ts';
 import { etcdContainerOf, etcdStatusOf } from './etcd-container.ts';
 import type { Pod } from './objects.ts';
+import { retried } from './retry.ts';
 import { hasOrderedPods, statefulSetOf } from './stateful-set.ts';
 import { waitOnPod } from './wait-on-pod.ts';
 
@@ -64,7 +65,7 @@ export async function allowStart(where: PodName, by: Stopper): Promise<boolean> 
 
 /** For repairs: starts a stopped etcd at once, even if it had crashed before. */
 export async function startEtcd(where: PodName): Promise<void> {
-  await allowStart(where, 'repair');
+  await retried(() => allowStart(where, 'repair'));
   let isRenewed = false;
   await untilPod(where, 'to start', async (pod) => {
     const { running, waiting } = etcdStatusOf(pod)?.state ?? {};
@@ -72,8 +73,9 @@ export async function startEtcd(where: PodName): Promise<void> {
     if (waiting?.reason !== 'CrashLoopBackOff') return running !== undefined;
     if (isRenewed) return true;
     // Only a new pod starts without the delay of its earlier crashes.
-    isRenewed = !hasOrderedPods(await statefulSetOf(where, pod));
-    if (isRenewed) await deletePod(where, pod);
+    if (hasOrderedPods(await statefulSetOf(where, pod))) return false;
+    await deletePod(where, pod);
+    isRenewed = true;
     return false;
   });
 }

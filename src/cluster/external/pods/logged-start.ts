@@ -1,7 +1,7 @@
 import type { EtcdInvocation } from '../../../etcd/settings.ts';
 import { ifForUser } from '../../../lib/errors.ts';
 import { parseJson } from '../../../lib/parse-json.ts';
-import { inUsualFormat } from '../../parse-log.ts';
+import { inUsualFormat, parseLogLine } from '../../parse-log.ts';
 import type { PodName } from './api.ts';
 import { readLog } from './etcd-container.ts';
 
@@ -14,7 +14,7 @@ interface Fields {
 }
 
 /** A start script may print much before etcd begins. */
-const startBytes = String(256 * 1024);
+export const startBytes = String(256 * 1024);
 
 /** The arguments and variables that etcd logged when it started. Undefined once the kubelet has rotated that log away, and while its node is down. */
 export async function readLoggedStart(
@@ -43,6 +43,13 @@ export function hasNoData(lines: readonly string[]): boolean {
   );
   return latest?.['member-initialized'] === false;
 }
+
+/** Whether etcd itself has written to a log. Scripts write plain text, and `etcdctl` only warnings. */
+export const showsEtcd = (lines: readonly string[]): boolean =>
+  lines.map(inUsualFormat).some((line) => {
+    const { level, message } = parseLogLine(line);
+    return level === 'info' && message !== line;
+  });
 
 const fieldsIn = (lines: readonly string[]): Fields[] =>
   lines

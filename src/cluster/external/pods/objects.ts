@@ -50,7 +50,11 @@ export interface StatefulSet {
       readonly rollingUpdate?: { readonly partition?: number };
     };
   };
-  readonly status: { readonly updateRevision?: string; readonly updatedReplicas?: number };
+  readonly status: {
+    readonly updateRevision?: string;
+    readonly updatedReplicas?: number;
+    readonly readyReplicas?: number;
+  };
 }
 
 export interface Container {

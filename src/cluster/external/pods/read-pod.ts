@@ -1,9 +1,8 @@
-import { posix } from 'node:path';
 import { type EtcdInvocation, settingOf } from '../../../etcd/settings.ts';
 import { DrillError, explained } from '../../../lib/errors.ts';
 import { parseSettings } from '../parse-settings.ts';
 import { findPod, kubectlText, type PodName } from './api.ts';
-import { etcdContainerOf } from './etcd-container.ts';
+import { etcdContainerOf, mayHaveScript } from './etcd-container.ts';
 import { readLoggedStart } from './logged-start.ts';
 import type { Container, Pod } from './objects.ts';
 import { filesOf, type ReadFile } from './pod-files.ts';
@@ -45,13 +44,14 @@ export async function etcdIn(where: PodName, pod: Pod): Promise<EtcdPod> {
 
 /** What the pod says. If a script starts etcd, that is a guess from the text of the script. */
 async function declaredStart(
-  { command = [], args = [] }: Container,
+  container: Container,
   { values, isPartial }: PodVariables,
   readFile: ReadFile,
 ): Promise<EtcdInvocation> {
+  const { command = [], args = [] } = container;
   const words = [...command, ...args].map((word) => expanded(word, values));
   const environment = [...values].map(([name, value]) => `${name}=${value}`);
-  if (posix.basename(words[0] ?? '') === 'etcd')
+  if (!mayHaveScript(container))
     return { command: words, environment, isLiteral: true, isGuess: isPartial };
   const withScripts = words.map(async (word) => (await readFile(word))?.toString() ?? word);
   return { command: await Promise.all(withScripts), environment, isGuess: true };
