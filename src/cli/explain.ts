@@ -51,8 +51,7 @@ export default command({
     3: 'The logs could not be read, or have no line of etcd',
   },
   run: async (given) => {
-    // By default, V8 lets its heap grow to several times what the events of a large log need.
-    setFlagsFromString('--heap-growing-percent=25');
+    keepHeapSmall();
     const nowMs = Date.now();
     const question = questionOf(given, nowMs);
     const stamp = new Date(nowMs).toISOString().replaceAll(/[-:Z]/g, '').replaceAll(/[T.]/g, '-');
@@ -73,6 +72,14 @@ export default command({
     return explanation.gaps.length > 0 ? exitCode.inconclusive : exitCode.held;
   },
 });
+
+/** By default, V8 takes several times the memory that the events of a large log need. */
+function keepHeapSmall(): void {
+  setFlagsFromString('--heap-growing-percent=25');
+  setFlagsFromString('--semi-space-growth-factor=1');
+  // Starting threads takes longer than collecting so small a space.
+  setFlagsFromString('--no-parallel-scavenge');
+}
 
 function questionOf(given: Flags, nowMs: number): Question {
   if ((given.on === undefined) === (given.logs.length === 0))

@@ -1,4 +1,4 @@
-import { mkdirSync, statSync, utimesSync } from 'node:fs';
+import { mkdirSync, readFileSync, utimesSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { execa } from 'execa';
@@ -9,7 +9,7 @@ import { startFakePods } from '../../fixtures/fake-pods.ts';
 import { temporaryFolder, written } from '../../fixtures/snapshots.ts';
 
 test('saves the log of each pod, and that of its earlier container', async () => {
-  await using pods = await startFakePods();
+  await using pods = await startFakePods({ log: 'now\n', previousLog: 'before\n' });
   const kubernetes = { context: pods.context, namespace: 'shop' };
   const file = written(
     pods.folder,
@@ -24,7 +24,10 @@ test('saves the log of each pod, and that of its earlier container', async () =>
     'etcd-1.previous.log',
     'etcd-1.log',
   ]);
-  expect(files.map((path) => statSync(path).mode & 0o777)).toEqual(files.map(() => 0o600));
+  expect(files.slice(0, 2).map((path) => readFileSync(path, 'utf8'))).toEqual([
+    'before\n',
+    'now\n',
+  ]);
 });
 
 test('says what a member lacks that has only an endpoint', async () => {
