@@ -30,7 +30,7 @@ const kubernetes = z.strictObject({
   allowPreStop: z
     .boolean()
     .optional()
-    .describe('Stop pods even if their `preStop` hook may remove the member'),
+    .describe('Repair pods even if their `preStop` hook may remove the member'),
 });
 
 /** A cluster that drill did not start, as `drill attach --save` writes it. */

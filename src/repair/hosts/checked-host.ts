@@ -92,9 +92,15 @@ async function inPod(member: MemberDescription, { etcd }: StatefulPod): Promise<
     ...besideEtcd(member, execWords(where, container.name)),
     checks: [],
     // An operator is paused only for the repair.
-    unfit: sentence(await whyNotRepair(etcd, true)),
+    unfit: sentence(await whyNotRepair(etcd, true, { runInImage: leaveHookUnread })),
     withoutToolbox: where.toolbox === undefined ? sentence(withoutToolbox) : undefined,
   };
+}
+
+function leaveHookUnread(): never {
+  throw new NotChecked(
+    'drill cannot read the script of the `preStop` hook in the container of etcd',
+  );
 }
 
 const sentence = (clause: string | undefined): string | undefined =>

@@ -13,15 +13,19 @@ const commandFailed = /^command terminated with exit code \d+\n?/m;
 /** Runs scripts beside the volumes of a pod, and again if Kubernetes refuses or breaks the connection. */
 export function runBesidePod(etcd: EtcdPod): Shell['run'] {
   const { name } = etcd.where;
+  let hasWorked = false;
   return (request) => {
     const attempt = async (): Promise<string> => {
       const words = execWords(etcd.where, await filesContainer(etcd), 'sh');
       const result = await runProgram(name, words, request);
-      if (result.code === 0 || commandFailed.test(result.stderr))
+      const hasRun = result.code === 0 || commandFailed.test(result.stderr);
+      hasWorked ||= hasRun;
+      if (hasRun)
         return outputOf(name, { ...result, stderr: result.stderr.replace(commandFailed, '') });
       throw new ApiError(`${name}: \`kubectl exec\` failed: ${reasonIn(result.stderr, 3)}`);
     };
-    // A stream cannot be read a second time.
-    return request.input instanceof Readable ? attempt() : retried(attempt, request.signal);
+    // What has never worked is probably forbidden, and a stream cannot be read a second time.
+    const mayRepeat = hasWorked && !(request.input instanceof Readable);
+    return mayRepeat ? retried(attempt, request.signal) : attempt();
   };
 }

@@ -12,7 +12,7 @@ import {
 import { like } from '../../cluster/external/pods/files-container.ts';
 import { lacksOfStop } from '../../cluster/external/pods/lacks-of-stop.ts';
 import { awaitStopped, startEtcd } from '../../cluster/external/pods/lifecycle.ts';
-import type { RunInImage } from '../../cluster/external/pods/pre-stop-hook.ts';
+import type { ForRepair } from '../../cluster/external/pods/pre-stop-hook.ts';
 import type { EtcdPod } from '../../cluster/external/pods/read-pod.ts';
 import { retried } from '../../cluster/external/pods/retry.ts';
 import { lacksRight, missingRights } from '../../cluster/external/pods/rights.ts';
@@ -35,9 +35,9 @@ export async function statefulPodHost(
 ): Promise<Host> {
   const { etcd } = runner;
   const { where } = etcd;
-  const inImage: RunInImage = (words) =>
+  const runInImage: ForRepair['runInImage'] = (words) =>
     runTool(runner, words).catch((error: unknown) => void ifForUser(error));
-  const why = await whyNotRepair(etcd, isOperatorPaused, inImage);
+  const why = await whyNotRepair(etcd, isOperatorPaused, { runInImage });
   if (why !== undefined) throw new DrillError(`Cannot repair ${where.name}: ${why}.`);
   const files = { run: runBesidePod(etcd), print: refuseScript };
   return {
@@ -53,11 +53,11 @@ export async function statefulPodHost(
   };
 }
 
-/** Why drill must not, or cannot, stop a pod for a repair. Without `inImage`, it only reads, and adds no container. */
-export async function whyNotRepair(etcd: EtcdPod, isOperatorPaused: boolean, inImage?: RunInImage) {
+/** Why drill must not, or cannot, stop a pod for a repair. It only reads, apart from what `repair` does. */
+export async function whyNotRepair(etcd: EtcdPod, isOperatorPaused: boolean, repair: ForRepair) {
   const { where, pod } = etcd;
   const missing = (await missingRights(where, where.name)).filter((right) => right !== 'eviction');
-  const { access, stop, deletion, hold } = await lacksOfStop(etcd, missing, inImage);
+  const { access, stop, deletion, hold } = await lacksOfStop(etcd, missing, repair);
   if ((access ?? stop) !== undefined) return access ?? stop;
   const operator = controllerOf(await statefulSetOf(where, pod));
   if (operator && !isOperatorPaused)

@@ -59,7 +59,9 @@ export const handOver = ({ entry, target, voters: [heir] }: Change): ClientPart 
     await withAdmin(target, (admin) => admin.moveLeader(heir.info.id));
     return undefined;
   },
-  script: [],
+  script: [
+    `at ${quoted(urlOf(target))} move-leader ${heir.info.id} || echo 'It does not lead any more.'`,
+  ],
 });
 
 export const addition = (change: Change): ClientPart => ({
@@ -112,7 +114,7 @@ const failedPrecondition = 9;
 
 const notPromoted = ({ name }: Change): DrillError =>
   new DrillError(
-    `${name} is no longer listed as a learner, but drill has not promoted it, so it may have no vote. A start script that runs \`etcdctl member update\` has that effect. Turn that off for this member, in Bitnami's image with ETCD_DISABLE_PRESTOP=yes, and replace it again.`,
+    `${name} is no longer listed as a learner, but drill has not promoted it, so it may have no vote. A start script that runs \`etcdctl member update\` has that effect. Turn that off for this member, in Bitnami's image with ETCD_DISABLE_PRESTOP=yes, and replace it again. The others must not restart meanwhile: give a StatefulSet the update strategy \`OnDelete\` first, and delete only this pod.`,
   );
 
 export const entryIn = (listed: readonly MemberInfo[], { peerUrls }: Pick<Change, 'peerUrls'>) =>

@@ -24,13 +24,21 @@ describe('a script that hangs in a running container', () => {
     error: 'member 1 has already been bootstrapped',
   });
 
-  async function findingFor(files: string[], exitCode: number | undefined, previousLog = '') {
+  async function findingFor(
+    files: string[],
+    exitCode: number | undefined,
+    previousLog = '',
+    ageMs = 600_000,
+  ) {
     using data = temporaryFolder();
     mkdirSync(join(data.path, 'member/wal'), { recursive: true });
     for (const file of files) writeFileSync(join(data.path, 'member/wal', file), '');
     await using pods = await startFakePods({
       container: withScript({ ETCD_DATA_DIR: data.path }),
-      status: exitCode === undefined ? {} : { lastState: { terminated: { exitCode } } },
+      status: {
+        state: { running: { startedAt: new Date(Date.now() - ageMs).toISOString() } },
+        ...(exitCode !== undefined && { lastState: { terminated: { exitCode } } }),
+      },
       log: ofScript,
       previousLog,
     });
@@ -54,6 +62,12 @@ describe('a script that hangs in a running container', () => {
 
   test.for([137, undefined])('has lost its data even if no log says so (%s)', async (code) => {
     expect(await findingFor([], code, ofScript)).toMatchObject(lost);
+  });
+
+  test('is not assumed in its first seconds, unless etcd has failed without data before', async () => {
+    expect(await findingFor(['0.wal'], 1, bootstrapped, 0)).toMatchObject({ code: 'waiting' });
+    expect(await findingFor([], undefined, '', 0)).toMatchObject({ code: 'waiting' });
+    expect(await findingFor([], 1, bootstrapped, 0)).toMatchObject(lost);
   });
 
   test('is only slow if it has its data, and was stopped before', async () => {
@@ -82,21 +96,14 @@ describe('a temporary etcd', () => {
 
 describe('a `preStop` hook', () => {
   /** `FILE` is a file of the image with this script. */
-  async function objectionTo(
-    words: string[],
-    script?: string,
-    readyReplicas = 3,
-    allowPreStop = false,
-  ) {
+  async function objectionTo(words: string[], script?: string) {
     using image = temporaryFolder();
     const file = join(image.path, 'prestop.sh');
     if (script !== undefined) writeFileSync(file, script);
     const command = words.map((word) => word.replace('FILE', file));
     const container = { lifecycle: { preStop: { exec: { command } } } };
-    await using pods = await startFakePods({ container, readyReplicas });
-    return await whyHookMayRemove(
-      await readEtcdPod({ ...pods.placeOf('etcd-0').pod, allowPreStop }),
-    );
+    await using pods = await startFakePods({ container });
+    return await whyHookMayRemove(await readEtcdPod(pods.placeOf('etcd-0').pod));
   }
   const removes = '#!/bin/sh\netcdctl member remove "$ID"\n';
 
@@ -121,11 +128,33 @@ describe('a `preStop` hook', () => {
     },
   );
 
-  test('is to be taken out only while all members are healthy, and can be allowed', async () => {
-    expect(await objectionTo(['FILE'], removes)).toContain('take the hook out');
-    expect(await objectionTo(['FILE'], removes, 2)).toBe(
-      'its `preStop` hook may remove it from the cluster: it does more than sleep. To go on anyway, add `allowPreStop: true` below `kubernetes` in the cluster file; a restore cannot be undone if the hook does remove members. Do not change the StatefulSet while a member is down, because that restarts the others',
+  const removing = { lifecycle: { preStop: { exec: { command: ['sh', '-c', removes] } } } };
+
+  test('is to be taken out only while all members are healthy', async () => {
+    const changes = { container: removing, readyReplicas: 3 };
+    await using pods = await startFakePods(changes);
+    const etcd = await readEtcdPod(pods.placeOf('etcd-0').pod);
+    expect(await whyHookMayRemove(etcd)).toContain('Take the hook out');
+    changes.readyReplicas = 2;
+    expect(await whyHookMayRemove(etcd, { runInImage: async () => undefined })).toBe(
+      'its `preStop` hook may remove it from the cluster: it does more than sleep. Do not change the StatefulSet while a member is down, because that restarts the others. To repair it anyway, add `allowPreStop: true` below `kubernetes` in the cluster file; a restore cannot be undone if the hook does remove members',
     );
-    expect(await objectionTo(['FILE'], removes, 2, true)).toBeUndefined();
+  });
+
+  test('can be allowed for repairs, but not for faults', async () => {
+    await using pods = await startFakePods({ container: removing });
+    const etcd = await readEtcdPod({ ...pods.placeOf('etcd-0').pod, allowPreStop: true });
+    expect(await whyHookMayRemove(etcd, { runInImage: async () => undefined })).toBeUndefined();
+    expect(await whyHookMayRemove(etcd)).toContain('it does more than sleep');
+  });
+
+  test('is read in the image by a repair, if its container does not run', async () => {
+    const container = { lifecycle: { preStop: { exec: { command: ['/no/such/prestop'] } } } };
+    await using pods = await startFakePods({ container });
+    const etcd = await readEtcdPod(pods.placeOf('etcd-0').pod);
+    expect(await whyHookMayRemove(etcd, { runInImage: async () => '#!/bin/sh' })).toBeUndefined();
+    expect(await whyHookMayRemove(etcd, { runInImage: async () => removes })).toContain(
+      'more than',
+    );
   });
 });

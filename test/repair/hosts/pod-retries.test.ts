@@ -40,10 +40,13 @@ test('a missing permission ends the wait at once', async () => {
   await expect(runCommand(host.stop)).rejects.toThrow('Kubernetes says: status 403.');
 });
 
-test('a script runs again if `kubectl exec` fails, but not if the script does', async () => {
+test('a script runs again if `kubectl exec` has worked and then fails, but not if the script does', async () => {
   await using pods = await startFakePods();
   const { files } = await hostIn(pods);
   writeFileSync(join(pods.folder, 'broken-1'), '');
+  await expect(runCommand(command(files, ['true']))).rejects.toThrow('unable to upgrade');
+  await runCommand(command(files, ['true']));
+  writeFileSync(join(pods.folder, 'broken-2'), '');
   expect(await runCommand(command(files, ['echo moved']))).toBe('moved\n');
   const runs = join(pods.folder, 'runs');
   const failing = command(files, [`echo ran >>'${runs}'`, 'echo The disk is full. >&2', 'false']);

@@ -67,13 +67,18 @@ async function readLastStart(etcd: EtcdPod, tail: number) {
   const { where, pod, container } = etcd;
   const { state, lastState } = etcdStatusOf(pod) ?? {};
   const isScript = await isInScript(etcd);
-  const isBusy = isScript && state?.running !== undefined;
-  const before = isBusy ? lastState?.terminated : undefined;
+  const busySince = isScript ? state?.running?.startedAt : undefined;
+  const before = busySince ? lastState?.terminated : undefined;
   const options = { tailLines: String(tail), ...(before && { previous: 'true' }) };
   const lines = await readLog(where, container.name, options);
   const hasData = (isScript ? await hasLog(etcd) : undefined) ?? !hasNoData(lines);
-  return { lines, hasData, hangs: isBusy && (!hasData || isError(before?.exitCode)) };
+  const isLate = busySince !== undefined && Date.now() - Date.parse(busySince) > usualScriptMs;
+  const hangs = hasData ? isLate && isError(before?.exitCode) : isLate || before !== undefined;
+  return { lines, hasData, hangs };
 }
+
+/** Until then, a script may be adding its member, or the cause of the last exit may be gone. */
+const usualScriptMs = 60_000;
 
 /** Higher codes are those of signals. */
 const isError = (code = 0): boolean => code > 0 && code < 128;

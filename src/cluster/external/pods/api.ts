@@ -16,7 +16,7 @@ export interface Namespace {
   readonly toolbox?: string | undefined;
   /** The Secret with a certificate or a password for clients. */
   readonly secret?: string | undefined;
-  /** The user lets drill stop pods whatever their `preStop` hook does. */
+  /** The user lets repairs stop pods whatever their `preStop` hook does. */
   readonly allowPreStop?: boolean | undefined;
 }
 

@@ -2,16 +2,16 @@ import { hasOnlyServiceAccount } from './api-server.ts';
 import { isAccepted, kubectlText, type PodName } from './api.ts';
 import { forbidStart } from './lifecycle.ts';
 import type { StatefulSet } from './objects.ts';
-import type { RunInImage } from './pre-stop-hook.ts';
+import type { ForRepair } from './pre-stop-hook.ts';
 import type { EtcdPod } from './read-pod.ts';
 import { lacksRight, type Right } from './rights.ts';
 import { hasOrderedPods, hasPendingUpdate, ordinalOf, statefulSetOf } from './stateful-set.ts';
 import { whyNotSurvive } from './would-lose.ts';
 
 /** Why neither a fault nor a repair may stop, delete or evict a pod. `Need` describes the fields. */
-export async function lacksOfStop(etcd: EtcdPod, missing: readonly Right[], inImage?: RunInImage) {
+export async function lacksOfStop(etcd: EtcdPod, missing: readonly Right[], repair?: ForRepair) {
   const without = (right: Right) => (missing.includes(right) ? lacksRight(right) : undefined);
-  const stop = await whyNotSurvive(etcd, inImage);
+  const stop = await whyNotSurvive(etcd, repair);
   const { changed, together } = stop === undefined ? await flawsOfSuccessor(etcd) : {};
   return {
     access: whyUnsureOfCluster(etcd.where),
