@@ -106,10 +106,11 @@ async function printRunning(given: Flags, { places }: Found): Promise<Examined> 
   const drills = await drillsFor(members);
   const obstacle = await whyNotWrite(members, loginFor(given));
   const { lacksRoot } = await askForAccess(members.map(({ target }) => target));
+  const repairs = repairsFor(places).filter((name) => name !== 'replace' || !lacksRoot);
   print([
     ...describe(members),
     ...possible(members, drills),
-    ...repairLines(repairsFor(places), await repairChecks?.()),
+    ...repairLines(repairs, await repairChecks?.()),
     ...roleLines(members),
     ...(lacksRoot ? ['', withoutRoot] : []),
     ...(obstacle === undefined ? [] : ['', `No drill runs at the moment. ${obstacle}`]),
@@ -150,7 +151,7 @@ async function saveUnexamined(file: string, found: Found): Promise<void> {
 }
 
 const withoutRoot =
-  'drill is not logged in with the role root, so it cannot take backups. Drills need write access to the prefix `drill/`, which was not checked.';
+  'drill is not logged in with the role root, so it cannot take backups or replace members. Drills need write access to the prefix `drill/`, which was not checked.';
 
 const fileIn = ({ cluster }: Flags): string | undefined =>
   /^(?:compose|k8s):/.test(cluster ?? '') ? undefined : cluster;

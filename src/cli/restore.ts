@@ -52,7 +52,14 @@ const firstGiven = (flags: GivenFlags, names: readonly (keyof GivenFlags)[]) =>
   );
 
 function refuseBesideStageOnly(flags: GivenFlags): void {
-  const other = firstGiven(flags, ['member', 'prepare', 'script', 'undo', 'abandon']);
+  const other = firstGiven(flags, [
+    'member',
+    'prepare',
+    'script',
+    'undo',
+    'abandon',
+    'old-cluster-stopped',
+  ]);
   if (other !== undefined)
     throw new DrillError(
       `\`--stage-only\` only tries a restore on the hosts. Remove \`--${other}\`.`,

@@ -4,6 +4,8 @@ import { Unreachable } from '../cluster/external/ssh.ts';
 import { type Obstacle, type RepairChecks, repairNames } from '../diagnosis/state/repairs.ts';
 import { askStatus, isAnswer } from '../etcd/locate-member.ts';
 import type { MemberStatus } from '../etcd/admin-answers.ts';
+import { features } from '../etcd/releases/features.ts';
+import { canBump } from '../etcd/restore-tool.ts';
 import { DrillError, ifForUser } from '../lib/errors.ts';
 import { patientTimers } from '../lib/wait.ts';
 import { spaceCheckOf, startChecksOf } from './host-checks.ts';
@@ -28,7 +30,7 @@ export function beginRepairChecks(
 ): (withinMs?: number) => Promise<RepairChecks[]> {
   const begun = places.map((place) => {
     const member = machineName(place) ?? place.target.member;
-    const found: Findings = { member, obstacles: [], unchecked: new Set() };
+    const found: Findings = { member, isUnread: true, obstacles: [], unchecked: new Set() };
     return { found, ended: checkPlace(place, repairsFor(places), found) };
   });
   void Promise.allSettled(begun.map(({ ended }) => ended)); // a bug is thrown with the result
@@ -42,8 +44,9 @@ export function beginRepairChecks(
     const versions = all.flatMap(({ toolVersion }) => toolVersion ?? []);
     for (const found of all)
       await attempt(found, 'versions', ['restore'], () => requireOneMinor(versions));
-    return all.map(({ member, obstacles, unchecked }) => ({
+    return all.map(({ member, isUnread, obstacles, unchecked }) => ({
       member,
+      ...(isUnread && obstacles.length === 0 && { isUnread }),
       obstacles: [...obstacles],
       unchecked: [...unchecked],
     }));
@@ -59,6 +62,7 @@ type Repairs = Obstacle['repairs'];
 /** Grows with each check, so that one that hangs loses no earlier result. */
 interface Findings {
   member: string;
+  isUnread: boolean;
   readonly obstacles: Obstacle[];
   readonly unchecked: Set<string>;
   toolVersion?: string;
@@ -70,6 +74,7 @@ async function checkPlace(place: MemberLocation, repairs: Repairs, found: Findin
   await attempt(found, 'unfit', repairs, async () => {
     const host = await openCheckedHost(place, opened);
     found.member = host.member.name;
+    found.isUnread = false;
     const asked = await asking;
     const status = isAnswer(asked) ? asked.status : undefined;
     refuseStartedByHand(place, host.member, status);
@@ -106,7 +111,13 @@ async function checkHost(
   await check('tools', ['restore'], async () => {
     found.toolVersion = (await findRestorer(host, findToolInPath)).version;
   });
+  await check('revision', ['restore'], () => refuseWith(whyNoBump(found.toolVersion)));
 }
+
+const whyNoBump = (version: string | undefined): string | undefined =>
+  version === undefined || canBump(version)
+    ? undefined
+    : `etcd ${version} cannot raise the revision, so a restore needs \`--bump-revision 0\` and a restart of every client that watches. Upgrade to ${features['raised revisions'].join(' or ')}, or later.`;
 
 /** Notes why `work` fails. Obstacles with one code are one obstacle, with the first message. */
 async function attempt(

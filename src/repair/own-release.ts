@@ -9,15 +9,22 @@ import { runTool } from './hosts/stateful-pod.ts';
 import { sshShell } from './shell.ts';
 import { runCommand } from './step.ts';
 
-/** Asks the member's program, because the tag of an image may say anything. Undefined, after a warning, if it does not tell. */
+/** Asks the member's program, because the tag of an image may say anything. If it does not tell, the tag is a guess. */
 export const ownRelease = (
   member: MemberDescription,
   warn: (message: string) => void,
 ): Promise<Release | undefined> =>
   releaseOf(member).catch((error: unknown) => {
-    warn(`The release of ${member.name} is unknown: ${ifForUser(error).message}`);
-    return undefined;
+    const { message } = ifForUser(error);
+    const tagged = releaseInTag(member);
+    if (tagged === undefined) warn(`The release of ${member.name} is unknown: ${message}`);
+    return tagged;
   });
+
+function releaseInTag({ runner }: MemberDescription): Release | undefined {
+  const [, version] = /:v?(\d+\.\d+\.\d+)[^/]*$/.exec('image' in runner ? runner.image : '') ?? [];
+  return version === undefined ? undefined : { version, isGuess: true };
+}
 
 async function releaseOf(member: MemberDescription): Promise<Release> {
   const { runner, program } = member;

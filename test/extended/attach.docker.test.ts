@@ -28,7 +28,7 @@ test('tells a user without the role root that it cannot take backups', async () 
   };
 
   const limited = await attach('ada');
-  expect(limited).toContain('not logged in with the role root, so it cannot take backups.');
+  expect(limited).toContain('not logged in with the role root, so it cannot take backups');
   expect(limited).toContain('As a user with the role root, take a backup');
   expect(await attach('root')).not.toContain('role root');
   const file = join(folder.path, 'by-variable');

@@ -8,6 +8,7 @@ import type { Host } from '../../src/repair/hosts/host.ts';
 import { spaceToStage } from '../../src/repair/restore/check-hosts.ts';
 import { programShell } from '../../src/repair/shell.ts';
 import { runCommand } from '../../src/repair/step.ts';
+import { startFakePods } from '../fixtures/fake-pods.ts';
 import { freePort } from '../fixtures/free-port.ts';
 import { temporaryFolder } from '../fixtures/snapshots.ts';
 
@@ -31,8 +32,8 @@ async function check(withinMs?: number) {
   return beginRepairChecks(places)(withinMs);
 }
 
-test('goes on after an obstacle, and says for which repairs each one counts', async () => {
-  // Each host is this machine, with a stopped unit.
+/** Each host is this machine, with a stopped unit. */
+function withUnit(etcd: string, etcdutl: string): void {
   withPrograms((folder) => ({
     ssh: 'exec sh',
     pgrep: 'exit 1',
@@ -41,9 +42,13 @@ test('goes on after an obstacle, and says for which repairs each one counts', as
   cat*) echo 'ExecStart=${folder}/bin/etcd --name m1 --initial-advertise-peer-urls http://m1:2380 --data-dir ${folder} --cert-file ${folder}/gone.pem' ;;
   *CanStart*) echo CanStart=yes ;;
 esac`,
-    etcd: 'echo etcd Version: 3.6.4',
-    etcdutl: 'echo etcdutl version: 3.5.21',
+    etcd: `echo etcd Version: ${etcd}`,
+    etcdutl: `echo etcdutl version: ${etcdutl}`,
   }));
+}
+
+test('goes on after an obstacle, and says for which repairs each one counts', async () => {
+  withUnit('3.6.4', '3.5.21');
   const checks = await check(20_000);
   expect(checks[0]).toMatchObject({
     member: 'm1',
@@ -61,12 +66,34 @@ esac`,
   expect(repairLines(repairNames, checks)[0]).toBe('Repairs none');
 });
 
+test('says that an old release cannot raise the revision', async () => {
+  withUnit('3.5.9', '3.5.9');
+  expect((await check(20_000))[0]?.obstacles.at(-1)).toEqual({
+    code: 'revision',
+    repairs: ['restore'],
+    message:
+      'etcd 3.5.9 cannot raise the revision, so a restore needs `--bump-revision 0` and a restart of every client that watches. Upgrade to 3.4.27 or 3.5.10, or later.',
+  });
+});
+
+test('names the hook of a pod, and the toolbox that it lacks', async () => {
+  const command = ['sh', '-c', 'etcdctl member remove $ID'];
+  const lifecycle = { preStop: { exec: { command } } };
+  await using pods = await startFakePods({ container: { lifecycle } });
+  const [checks] = await beginRepairChecks([pods.placeOf('etcd-0')])(20_000);
+  expect(checks?.obstacles.slice(0, 2)).toMatchObject([
+    { code: 'unfit', message: expect.stringContaining('`preStop` hook may remove it') },
+    { code: 'toolbox', message: expect.stringContaining('drill setup --toolbox') },
+  ]);
+  expect(pods.added).toEqual([]);
+});
+
 test('a host that refuses the connection, or hangs, is not checked', async () => {
   withPrograms(() => ({ ssh: 'case $* in *h1*) echo No route >&2 ;; *) exec sleep 3 ;; esac' }));
   const checks = await check(1000);
   expect(checks.flatMap(({ obstacles }) => obstacles)).toEqual([]);
   expect(repairLines(repairNames, checks)).toEqual([
-    'Repairs replace, restore',
+    'Repairs unknown',
     '        Not checked: repairs of h1 (The SSH connection to h1 has ended: No route. Try `ssh h1 true`).',
     '        Not checked: repairs of h2 (the checks did not end in time).',
   ]);

@@ -24,8 +24,12 @@ test.for(['etcd:latest', 'etcd:3.5.21-0'])('asks the program in the image %s', a
   expect(await releaseWith(image, ctr)).toEqual({ release: { version: '3.6.4' }, warnings: [] });
 });
 
-test('does not trust the tag if the program cannot be asked', async () => {
-  expect(await releaseWith('etcd:3.5.21-0', 'echo no such image >&2; exit 1')).toEqual({
+test('takes the tag only as a guess, if the program cannot be asked', async () => {
+  expect((await releaseWith('etcd:3.5.21-0', 'exit 1')).release).toEqual({
+    version: '3.5.21',
+    isGuess: true,
+  });
+  expect(await releaseWith('etcd:latest', 'echo no such image >&2; exit 1')).toEqual({
     release: undefined,
     warnings: ['The release of cp-1 is unknown: cp-1: no such image'],
   });

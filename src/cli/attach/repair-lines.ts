@@ -8,8 +8,9 @@ export function repairLines(
 ): string[] {
   if (checks === undefined) return ['Repairs none', '        They need hosts, containers or pods.'];
   const blocked = checks.flatMap(({ obstacles }) => obstacles).flatMap((each) => each.repairs);
+  const possible = repairs.filter((name) => !blocked.includes(name)).join(', ') || 'none';
   return [
-    `Repairs ${repairs.filter((name) => !blocked.includes(name)).join(', ') || 'none'}`,
+    `Repairs ${checks.every(({ isUnread }) => isUnread) ? 'unknown' : possible}`,
     ...obstaclesIn(checks).map(({ why, remedy }) => `        ${why}. ${remedy}.`),
     ...uncheckedIn(checks).map(({ what }) => `        Not checked: ${what}.`),
   ];

@@ -34,7 +34,7 @@ import { readBump } from './read-bump.ts';
 import { type RestoreFlags, restoreFlags } from './restore-flags.ts';
 import { restoreScript, scriptWithoutHosts } from './scripts.ts';
 import { contentWarnings, planWarnings, shortPlan, warningsAbout } from './short-plan.ts';
-import { refuseUnfinished, stageOnly } from './stage-only.ts';
+import { requireStageable, stageOnly } from './stage-only.ts';
 import { hereText, toolHere } from './tool-here.ts';
 import { goOnCommand, undoCommand, waysOut } from './ways-out.ts';
 
@@ -48,7 +48,7 @@ export async function restoreOnCluster(flags: RestoreFlags): Promise<number | vo
     throw error;
   });
   const known = found instanceof DrillError ? undefined : found;
-  if (known && flags['stage-only']) refuseUnfinished(known, flags);
+  if (known && flags['stage-only']) requireStageable(known, flags);
   const unfinished = known && !flags.abandon ? unfinishedIn(known) : undefined;
   const choice = await choose(flags, known, unfinished);
   const { done, prepare } = preparing(flags.yes ? screen : warnings);

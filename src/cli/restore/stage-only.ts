@@ -52,8 +52,13 @@ export async function stageOnly(
   return exitCode;
 }
 
-/** Staging would remove what that restore has staged. */
-export function refuseUnfinished(survey: Survey, flags: GivenFlags): void {
+/** Refuses to leave out a host, or to remove what an unfinished restore has staged. */
+export function requireStageable(survey: Survey, flags: GivenFlags): void {
+  const [away] = survey.unreachable;
+  if (away)
+    throw new DrillError(
+      `Cannot stage a backup on every host, because drill does not reach ${away.host}. ${away.reason}`,
+    );
   const plan = unfinishedIn(survey);
   if (plan === undefined) return;
   throw new DrillError(

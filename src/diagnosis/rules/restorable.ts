@@ -7,12 +7,19 @@ export const restorable = defineRule({
   name: 'restorable',
   summary: 'Nothing stands in the way of `restore` and `replace`',
   needs: ['repairs'],
-  judge: ({ repairs }) => ({
-    problems: obstaclesIn(repairs.value),
+  judge: ({ repairs, lacksRoot }) => ({
+    problems: [...(lacksRoot ? [withoutRoot] : []), ...obstaclesIn(repairs.value)],
     gaps: uncheckedIn(repairs.value),
     passed: 'the checks of the repairs pass; `drill restore --stage-only` also tries the disks',
   }),
 });
+
+const withoutRoot: Problem = {
+  code: 'login',
+  severity: 'warning',
+  why: '`replace` needs the role root, which this user lacks',
+  remedy: 'For repairs, keep a cluster file whose `user` has that role',
+};
 
 /** Members with the same obstacle share a problem. */
 export function obstaclesIn(checks: readonly RepairChecks[]): Problem[] {

@@ -5,6 +5,8 @@ export const repairNames = ['replace', 'restore'] as const;
 /** What the checks of the repairs have said about one member, as far as they only read. */
 export const repairChecks = z.object({
   member: z.string(),
+  /** drill could not read how the member is installed, so no check ran. */
+  isUnread: z.boolean().optional(),
   obstacles: z
     .array(
       z.object({
@@ -16,6 +18,7 @@ export const repairChecks = z.object({
           'join',
           'space',
           'tools',
+          'revision',
           'versions',
         ]),
         repairs: z.array(z.enum(repairNames)).readonly(),

@@ -1,19 +1,18 @@
 import { addAbortListener } from 'node:events';
-import { Readable } from 'node:stream';
-import { quoted } from '../../lib/advice.ts';
 import { allSettled } from '../../lib/all-settled.ts';
 import { DrillError, ifForUser } from '../../lib/errors.ts';
 import { nameList } from '../../lib/listed.ts';
 import type { Verdict } from '../../record/verdict.ts';
-import { workFolderOf } from '../data-folder.ts';
 import type { Host } from '../hosts/host.ts';
 import { type RepairLock, underLock } from '../lock.ts';
-import { type Command, command, runCommand, type Step } from '../step.ts';
+import { type Command, runCommand, type Step } from '../step.ts';
 import { spaceToStage } from './check-hosts.ts';
+import { endTool } from './end-tool.ts';
 import { moves, removingStageOnly, requireSource } from './moves.ts';
 import { lockHosts, type Restore } from './shared-steps.ts';
 import { stagingOn } from './stage-steps.ts';
-import { stageOnlyId, stateFolder } from './state.ts';
+import type { StagingCommands } from './stage.ts';
+import { stageOnlyId } from './state.ts';
 import type { Site } from './survey.ts';
 import type { LeaderWatch } from './watch-leader.ts';
 
@@ -28,7 +27,9 @@ export function stageOnlySteps(planned: Restore, watch: LeaderWatch): Step[] {
   const restore = { ...planned, plan: { ...planned.plan, id: stageOnlyId } };
   const { survey, lock } = restore;
   const leads = ({ name }: Site): number => Number(name === watch.leader);
-  const sites = survey.sites.toSorted((a, b) => leads(a) - leads(b));
+  const sites = survey.sites
+    .toSorted((a, b) => leads(a) - leads(b))
+    .map((site) => ({ ...site, ...stagingOn(site, restore) }));
   const room: Step = {
     id: 'room',
     title: 'Check that no disk gets tight',
@@ -61,10 +62,10 @@ export function stageOnlySteps(planned: Restore, watch: LeaderWatch): Step[] {
 export const roomCheckOf = (host: Host, { backup }: Pick<Restore, 'backup'>): Command =>
   spaceToStage(host, backup.summary.sizeBytes, { sparePercent });
 
-function stepsOn(site: Site, restore: Restore, { signal }: LeaderWatch): Step[] {
-  const { name, host } = site;
-  const { plan, lock } = restore;
-  const { prepare, keep } = stagingOn(site, restore);
+type StagingSite = Site & StagingCommands;
+
+function stepsOn(site: StagingSite, { plan, lock }: Restore, { signal }: LeaderWatch): Step[] {
+  const { name, host, prepare, keep } = site;
   const isWhole = underLock(lock, host, requireSource(moves.place, host.member, plan));
   return [
     {
@@ -87,13 +88,17 @@ const removal = (host: Host, lock: RepairLock): Command =>
   underLock(lock, host, removingStageOnly(host.member));
 
 /** An election ends the tool at once. The copies are removed before the lock is released, however the steps end. */
-function registerCleanup(sites: readonly Site[], lock: RepairLock, { signal }: LeaderWatch): void {
-  const endTools = () => sites.map(({ host }) => runCommand(endingTool(host)));
+function registerCleanup(
+  sites: readonly StagingSite[],
+  lock: RepairLock,
+  { signal }: LeaderWatch,
+): void {
+  const endTools = () => sites.map(({ host, attempt }) => endTool(host, attempt));
   // If that fails, the cleanup tries again and reports it.
   lock.held.use(addAbortListener(signal, () => void Promise.allSettled(endTools())));
-  const cleanUp = async ({ name, host }: Site): Promise<void> => {
+  const cleanUp = async ({ name, host, attempt }: StagingSite): Promise<void> => {
     try {
-      await runCommand(endingTool(host));
+      await endTool(host, attempt);
       await runCommand(removal(host, lock));
     } catch (error) {
       throw new DrillError(
@@ -103,19 +108,6 @@ function registerCleanup(sites: readonly Site[], lock: RepairLock, { signal }: L
   };
   lock.held.defer(async () => void (await allSettled(sites.map(cleanUp))));
 }
-
-/** With an input, a command has a connection of its own, so it does not wait for the tool. It finds none in another container. */
-const endingTool = ({ files, member }: Host): Command =>
-  command(
-    files,
-    [
-      `folder=${quoted(`${workFolderOf(member)}/${stateFolder({ id: stageOnlyId })}`)}`,
-      'for pid in $(grep -lsF -e "--data-dir=$folder/" /proc/[0-9]*/cmdline | cut -d / -f 3); do',
-      '  kill "$pid" 2>/dev/null || true',
-      'done',
-    ],
-    { input: Readable.from([]) },
-  );
 
 const verdictOn = (sites: readonly Site[]): Verdict => ({
   assertion: 'stages-backup',

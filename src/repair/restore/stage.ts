@@ -23,6 +23,8 @@ export interface Staging {
 
 /** The commands that restore a backup beside the data of a member, which may go on running. */
 export interface StagingCommands {
+  /** Their folder, whose name is unique. */
+  readonly attempt: string;
   /** They copy the backup and run the tool, and may begin before the backup is verified. */
   readonly prepare: readonly Command[];
   /** Makes the result the staged data, once the backup is verified. */
@@ -39,6 +41,7 @@ export function staging(host: Host, request: Staging): StagingCommands {
   const isNeeded = `! ${isMarked(plan, 'placed')} && ! { ${canMove(moves.place, member, plan)}; }`;
   const checkCopy = restorer.here ? [] : requireSame(summary, attempt);
   return {
+    attempt,
     prepare: [
       underLock(lock, host, beginning(member, plan, attempt)),
       ...making(host, request, attempt),

@@ -3,6 +3,7 @@ import { openAdmin } from '../../etcd/admin.ts';
 import { openClient } from '../../etcd/client.ts';
 import { EtcdError } from '../../etcd/error.ts';
 import { answersWithinMs } from '../../etcd/locate-member.ts';
+import { quorum } from '../../facts/quorum.ts';
 import { DrillError } from '../../lib/errors.ts';
 import type { Site } from './survey.ts';
 
@@ -23,7 +24,7 @@ export type AskMembers = () => Promise<
 
 const everyMs = 250;
 
-/** Watches until `held` is disposed. Throws a `DrillError` if members run without a leader. */
+/** Watches until `held` is disposed. Throws a `DrillError` if members run without a leader, or without one to spare. */
 export async function watchLeader(
   sites: readonly Site[],
   held: AsyncDisposableStack,
@@ -36,6 +37,10 @@ export async function watchLeader(
   const leader = before.find((each) => each.leader === each.memberId);
   if (leader === undefined) throw new DrillError(withoutLeader);
   const led = before.filter((each) => each.leader === leader.memberId).map(({ name }) => name);
+  if (led.length < sites.length && led.length <= quorum(sites.length))
+    throw new DrillError(
+      `Only ${led.length} of ${sites.length} members have the leader, so the load on one disk could stop all writes. Repair the cluster first: \`drill diagnose\` says how.`,
+    );
   const check = async (): Promise<void> => {
     const now = (await ask()).filter(({ name }) => led.includes(name));
     if (now.some((each) => each.leader !== leader.memberId || each.raftTerm > leader.raftTerm))

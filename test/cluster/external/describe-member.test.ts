@@ -67,7 +67,10 @@ test.for([
 
 test('keeps a shell that does more than start etcd', async () => {
   const member = await describeStopped('/bin/sh -c ". /etc/more; exec etcd"');
-  expect(member?.invocation.command).toEqual(['/bin/sh', '-c', '. /etc/more; exec etcd']);
+  expect(member?.invocation).toMatchObject({
+    command: ['/bin/sh', '-c', '. /etc/more; exec etcd'],
+    isGuess: true,
+  });
 });
 
 test('chooses among several by port or unit, and does not guess', async () => {

@@ -27,6 +27,7 @@ test.for<Case>([
     'warning toolbox m1',
     'unseen repairs',
   ],
+  ['a user without the role root', { lacksRoot: true }, 'warning login'],
   ['no hosts', { repairs: { unseen: 'needs `--on`' } }, 'unseen repairs'],
 ])('%s', ([, changes, ...expected]) => {
   expect(verdict('restorable', changes)).toEqual(expected);

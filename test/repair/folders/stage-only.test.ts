@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { GivenFlags } from '../../../src/cli/restore/restore-flags.ts';
-import { refuseUnfinished } from '../../../src/cli/restore/stage-only.ts';
+import { requireStageable } from '../../../src/cli/restore/stage-only.ts';
 import { performSteps } from '../../../src/repair/perform.ts';
 import { unfinishedIn } from '../../../src/repair/restore/progress.ts';
 import { stageOnlySteps } from '../../../src/repair/restore/stage-only.ts';
@@ -137,9 +137,11 @@ test('removes its copy after Ctrl-C, and after a failed write', async () => {
   expect(filesOf(hosts)).toEqual(before);
 });
 
-test('refuses without a leader, unless no member runs', async () => {
+test('refuses without a leader or a spare member, unless no member runs', async () => {
   const hosts = newHosts();
   await expect(stage(hosts, { raft: ledBy(undefined) })).rejects.toThrow('No leader answers');
+  const raft = { ...ledBy('m1'), answering: ['m1', 'm2'] };
+  await expect(stage(hosts, { raft })).rejects.toThrow('Only 2 of 3 members have the leader');
   hosts.running.clear();
   await expect(stage(hosts, { raft: ledBy(undefined) })).resolves.toBeUndefined();
 });
@@ -150,9 +152,17 @@ test('refuses during an unfinished restore, also one that began after its plan',
   const [lock] = (await stepsOf(hosts, held, ledBy('m1'))).steps;
   const { id } = await perform(hosts, restore(hosts), 'stop');
   const survey = await surveyOf(hosts);
-  expect(() => refuseUnfinished(survey, { on: 'prod.yaml' } as GivenFlags)).toThrow(
+  expect(() => requireStageable(survey, { on: 'prod.yaml' } as GivenFlags)).toThrow(
     new RegExp(`^Cannot stage a backup, because .* is unfinished\\..*--undo --id ${id}$`, 's'),
   );
   for (const each of lock?.commands?.flat() ?? [])
     await expect(runCommand(each)).rejects.toThrow('Another restore has begun here');
+});
+
+test('refuses if it would leave out a host', async () => {
+  const unreachable = [{ host: 'h4', reason: 'No route.', answers: false }];
+  const survey = { ...(await surveyOf(newHosts())), unreachable };
+  expect(() => requireStageable(survey, {} as GivenFlags)).toThrow(
+    'Cannot stage a backup on every host, because drill does not reach h4. No route.',
+  );
 });

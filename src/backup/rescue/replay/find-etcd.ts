@@ -13,6 +13,8 @@ import type { Replay } from './data-folder.ts';
 export interface Release {
   readonly version: string;
   readonly image?: string;
+  /** Only the tag of its image says so. */
+  readonly isGuess?: boolean;
 }
 
 /** The etcd that applies entries: a program of this machine, or an image. */
@@ -47,11 +49,11 @@ export async function findEtcd(replay: Replay, choice: EtcdChoice): Promise<Etcd
     image === undefined
       ? choice.releases.find(({ version }) => minorOf(version) === minor)
       : undefined;
-  if (local && own?.version === local.version) return local;
+  if (local && own?.version === local.version) return { ...local, isGuess: own.isGuess === true };
   if (local && own === undefined) return { ...local, isGuess: true };
   const found = await findEngine({ env: process.env });
   const exact = own && found.state !== 'none' && (await imageOfRelease(found.engine, own, choice));
-  if (exact) return exact;
+  if (exact) return { ...exact, isGuess: own.isGuess === true };
   if (local) return { ...local, isGuess: true };
   // This may be the host of a real cluster, where drill installs nothing.
   if (found.state === 'none')
@@ -59,7 +61,7 @@ export async function findEtcd(replay: Replay, choice: EtcdChoice): Promise<Etcd
       `${found.slow ?? 'No Docker Engine is running on this machine.'} Name a program of etcd 3.${minor} with \`--etcd-program FILE\`, or copy the folders to a machine with Docker.`,
     );
   const { reference, version } = await imageFor(found.engine, minor, choice);
-  const isGuess = image === undefined && version !== own?.version;
+  const isGuess = image === undefined && (version !== own?.version || own.isGuess === true);
   return requireRecent({ kind: 'image', engine: found.engine, reference, version, isGuess }, minor);
 }
 

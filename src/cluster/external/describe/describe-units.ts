@@ -63,7 +63,7 @@ async function describeUnit(
     environment: [...variables]
       .filter(([variable]) => variable.startsWith('ETCD_'))
       .map((each) => expand(each.join('='))),
-    ...(isDirect ? { isLiteral: true as const } : { isGuess: !namesEtcd(command) }),
+    ...(isDirect ? { isLiteral: true as const } : { isGuess: !isComputed }),
   };
   const seen = (path: string): string => posix.resolve(expand(workingFolder), path);
   const locate = (path: string): string => beforeBinding(seen(path), facts('binds').join(' '));
