@@ -1,4 +1,3 @@
-import { BinaryWriter, WireType } from '@bufbuild/protobuf/wire';
 import { bigVarint, varint } from '../../../etcd/key-value.ts';
 
 /** A bigint only above 2^53. */
@@ -30,12 +29,36 @@ export function decode(bytes: Buffer): Message | undefined {
 const varintType = 0;
 const bytesType = 2;
 
+/** The writer of the library takes a third of the time of a replay, because it allocates for every message. */
 export function encode(message: Message): Uint8Array {
-  const writer = new BinaryWriter();
-  for (const [field, value] of message)
-    if (typeof value === 'object') writer.tag(field, WireType.LengthDelimited).bytes(value);
-    else writer.tag(field, WireType.Varint).uint64(value);
-  return writer.finish();
+  let room = 0;
+  for (const [, value] of message)
+    room += mostHeadBytes + (typeof value === 'object' ? value.length : 0);
+  const bytes = Buffer.allocUnsafe(room);
+  let at = 0;
+  for (const [field, value] of message) {
+    const isBytes = typeof value === 'object';
+    at = putVarint(bytes, at, 8 * field + (isBytes ? bytesType : varintType));
+    at = putVarint(bytes, at, isBytes ? value.length : value);
+    if (!isBytes) continue;
+    bytes.set(value, at);
+    at += value.length;
+  }
+  return bytes.subarray(0, at);
+}
+
+/** A tag, and a number or a length. */
+const mostHeadBytes = 15;
+
+/** Returns where it ends. */
+function putVarint(bytes: Buffer, start: number, value: number | bigint): number {
+  let [at, rest] = [start, value];
+  while (rest >= 128) {
+    bytes[at++] = 0x80 | (typeof rest === 'bigint' ? Number(rest % 128n) : rest % 128);
+    rest = typeof rest === 'bigint' ? rest / 128n : Math.floor(rest / 128);
+  }
+  bytes[at] = Number(rest);
+  return at + 1;
 }
 
 /** A message with the fields 1, 2, 3 and so on. */
