@@ -67,6 +67,13 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: The backup job {{ $labels.name }} on {{ $labels.instance }} has not succeeded for more than 26 hours.
+      # Only for `--follow`. With `--incremental`, raise the limit above the interval of its timer.
+      - alert: EtcdChangesBehind
+        expr: time() - drill_backup_current_timestamp_seconds > 120
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: The continuous backup {{ $labels.name }} on {{ $labels.instance }} is {{ $value | humanizeDuration }} behind.
       - alert: EtcdBackupMissing
         expr: absent(drill_backup_last_success_timestamp_seconds)
         for: 5m

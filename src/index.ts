@@ -101,6 +101,7 @@ export { cutPower } from './steps/cut-power.ts';
 export { defragmentInTurn } from './steps/defragment-in-turn.ts';
 export { diskBytesFor } from './steps/disk-size.ts';
 export { findCapacity, requireRoom } from './steps/find-capacity.ts';
+export { followChanges, type Follower } from './steps/follow-changes.ts';
 export { forceNewCluster } from './steps/force-new-cluster.ts';
 export { firstWrite, fullHealth } from './steps/full-service.ts';
 export { grantPrefix } from './steps/grant-prefix.ts';

@@ -36,7 +36,7 @@ async function bundled(root: string): Promise<string[]> {
   return [process.execPath, join(root, '.bundle/cli/main.js')];
 }
 
-async function copyEtcd(folder: string) {
+export async function copyEtcd(folder: string) {
   const engine = await connectEngine({ env: process.env });
   const image = await resolveEtcdImage({ engine, announce: (_title, task) => task() });
   const container = await engine.docker.createContainer({ Image: image.reference, Cmd: ['etcd'] });

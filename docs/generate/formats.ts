@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { applicationFile, probeFields } from '../../src/application/application-file.ts';
+import { headerSchema } from '../../src/backup/continuous/files/header.ts';
 import { manifestSchema } from '../../src/backup/take/manifest.ts';
 import { clusterFile } from '../../src/cluster/external/cluster-file.ts';
 import { planSchema } from '../../src/gameday/plan.ts';
@@ -68,5 +69,9 @@ export const formatsPage = (): string[] => [
   '## Manifest of a backup',
   '`drill backup` writes `NAME.db`, an ordinary etcd snapshot, and this manifest as `NAME.db.json`.',
   schemaTable(manifestSchema, fieldsOf('src/backup/take/manifest.ts', 'manifestSchema')),
+  '## Files of changes',
+  '`drill backup --follow` writes `changes/etcd-TIME-rREVISION.changes` beside the full backups. A file consists of frames. Each has three big-endian numbers of 32 bits, and then its content: the length of the content, the CRC-32 of these four bytes, and the CRC-32 of the content. The first frame is JSON:',
+  schemaTable(headerSchema, fieldsOf('src/backup/continuous/files/header.ts', 'headerSchema')),
+  readFileSync('docs/generate/changes.md', 'utf8'),
   readFileSync('docs/generate/history.md', 'utf8'),
 ];

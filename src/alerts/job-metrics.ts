@@ -14,6 +14,8 @@ export interface JobEnd {
   readonly name: string;
   readonly exitCode: number;
   readonly success?: JobSuccess | undefined;
+  /** With saved changes: the folder has every write that was acknowledged before this time. */
+  readonly currentMs?: number;
 }
 
 /** The text of a metrics file after a job. It keeps the lines of `before` that the job has no new value for. */
@@ -31,7 +33,7 @@ export function jobMetrics(end: JobEnd, before = ''): string {
 
 const metricIn = (line: string): string => /^(?:# \w+ )?(\w+)/.exec(line)?.[1] ?? '';
 
-function gaugesOf({ job, exitCode, success }: JobEnd, known: ReadonlySet<string>) {
+function gaugesOf({ job, exitCode, success, currentMs }: JobEnd, known: ReadonlySet<string>) {
   const gauge = (name: string, help: string, value: number) => ({
     metric: `drill_${job}_${name}`,
     help,
@@ -46,8 +48,12 @@ function gaugesOf({ job, exitCode, success }: JobEnd, known: ReadonlySet<string>
   // Without the 0, a job that never worked would hide behind the jobs of other clusters.
   if (success === undefined) return known.has(time.metric) ? [code] : [time, code];
   const seconds = Math.round(success.durationMs) / 1000;
+  const current = 'The saved changes have every write that was acknowledged before this time.';
   return [
     time,
+    ...(currentMs === undefined
+      ? []
+      : [gauge('current_timestamp_seconds', current, Math.floor(currentMs / 1000))]),
     gauge('duration_seconds', `How long the last successful ${job} took.`, seconds),
     gauge('size_bytes', 'Size of its snapshot.', success.sizeBytes),
     gauge('revision', 'Revision of its snapshot.', success.revision),

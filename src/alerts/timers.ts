@@ -17,7 +17,8 @@ export function timerMetrics(fault: TimerFault | undefined, nowMs: number): stri
   const textOf = (job: Job): string => {
     const endedMs = nowMs - (fault === 'stopped' ? stoppedForMs[job] : usualAgeMs);
     const success = { endedMs, durationMs: 5000, sizeBytes: 2 ** 26, revision: 1000 };
-    return jobMetrics({ job, name: job, exitCode: 0, success });
+    const changes = job === 'backup' && { currentMs: fault === 'stopped' ? endedMs : nowMs };
+    return jobMetrics({ job, name: job, exitCode: 0, success, ...changes });
   };
   return textOf('backup') + textOf('rehearsal');
 }
@@ -27,7 +28,8 @@ export const ofTimers = /^drill_(?:backup|rehearsal)_/;
 export const watchesTimers = (expr: string): boolean =>
   selectorsOf(expr).some((selector) => ofTimers.test(metricOf(selector)));
 
-export const lastSuccess = /^drill_(?:backup|rehearsal)_last_success_timestamp_seconds$/;
+export const lastSuccess =
+  /^drill_(?:backup|rehearsal)_(?:last_success|current)_timestamp_seconds$/;
 
 /** The metrics of timers whose absence an expression reports, as `absent(NAME)`. */
 export const absentTimers = (expr: string): string[] =>

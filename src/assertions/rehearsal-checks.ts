@@ -21,6 +21,7 @@ export const rehearsalAssertions: readonly (() => Assertion)[] = [
   rehearsed('backup.quota', 'The database fits its quota', quotaFits),
   rehearsed('backup.next-minor', 'The next minor version of etcd can restore it', upgrades),
   rehearsed('backup.live', 'The live cluster had the same number of keys', sameAsLive),
+  rehearsed('backup.changes', 'Saved changes lead to the next full backup', changesLead),
 ];
 
 function rehearsed(
@@ -252,5 +253,24 @@ function sameAsLive({ live, manifest, snapshot }: Rehearsal): Findings {
     violations: [keys !== snapshot.keys && held],
     held,
     counts: { 'in the file': snapshot.keys, live: keys },
+  };
+}
+
+function changesLead({ changes }: Rehearsal): Findings {
+  if (changes === undefined) return { skipped: 'No folder of `backup --follow` was rehearsed' };
+  if (changes.kind === 'not-compared')
+    return {
+      skipped: `Not compared: ${changes.isAcrossGap ? 'a gap' : 'no other one'} comes before the last full backup`,
+    };
+  if (changes.kind !== 'compared')
+    return changes.kind === 'failed'
+      ? { violations: [changes.reason] }
+      : { gaps: [changes.reason] };
+  const { revisions, keys, differing } = changes;
+  const replayed = `after a replay of ${amount(revisions, 'revision')}`;
+  return {
+    violations: [differing > 0 && `${amount(differing, 'key differs', 'keys differ')} ${replayed}`],
+    held: `${count(keys)} of ${count(keys)} keys match ${replayed}`,
+    counts: { revisions, keys, differing },
   };
 }

@@ -1,11 +1,13 @@
 import { resolve } from 'node:path';
 import { backupsIfAny } from '../backup/take/backup-folder.ts';
 import { removeLeftovers } from '../backup/take/part-files.ts';
+import { withPatientLogin } from '../backup/take/patient-login.ts';
 import { readRetention } from '../backup/take/read-retention.ts';
 import { rotate } from '../backup/take/rotate.ts';
+import type { Backup } from '../backup/take/take-backup.ts';
 import { takeFromAny } from '../backup/take/take-from-any.ts';
 import { type EtcdTarget, openClient } from '../etcd/client.ts';
-import { exitCode } from '../lib/errors.ts';
+import { DrillError, exitCode } from '../lib/errors.ts';
 import { accessFlags, on, readTargets } from './access.ts';
 import { reportAndRotate } from './backup/report-and-rotate.ts';
 import {
@@ -30,6 +32,8 @@ const backupFlags = {
   ),
   on,
   to: flag.text('DIR', 'Write the backup and its manifest to DIR', { required: true }),
+  follow: flag.switch('Keep running, and save every change within a second'),
+  incremental: flag.switch('Save the changes since the last run, and exit'),
   'from-survivor': flag.switch('Back up a member whose cluster has lost its quorum'),
   keep: flag.text('AGE', 'Then remove backups older than AGE, for example 36h, 7d or 4w'),
   'keep-last': flag.text('N', 'Then remove all but the newest N backups'),
@@ -38,28 +42,34 @@ const backupFlags = {
   ...unattendedFlags,
   ...accessFlags,
 } as const;
+type Flags = FlagValues<typeof backupFlags>;
 
 export default command({
   flags: backupFlags,
   examples: {
     'backup --endpoints 10.0.0.1:2379,10.0.0.2:2379 --to /backups --keep 7d':
       'Back up a cluster, and keep the backups of a week',
+    'backup --follow --on prod.yaml --to /backups --keep 7d':
+      'Keep every moment of a week restorable',
   },
   notes: [
-    'Every backup is a full one: etcd has no incremental backups. If the cluster is lost, so are all writes after the last backup.',
+    'A plain backup is a full one: if the cluster is lost, so are all writes after it. `--follow` and `--incremental` also save the changes since, and take full backups by themselves.',
     'With both `--keep` and `--keep-last`, a backup is removed only if neither keeps it. The new backup, those of other clusters (even with the same id), and files without a manifest are never removed. A cluster that drill restored from a backup in DIR counts as the same one.',
   ],
   exitCodes: {
-    0: 'The backup was taken and verified',
+    0: 'The backup was taken and verified, or `--follow` was stopped',
     1: 'A snapshot was rejected, members differ, the revision went back, or the backup has a flaw; no older backup was removed',
     2: 'A survivor was backed up, but members that did not answer may have newer data; or the cluster has data of the v2 API',
     3: 'The backup could not be taken, old ones could not be removed, or the metrics file or the webhook is unusable',
   },
   onBadFlags: (words, error) => reportBadFlags('backup', words, error),
-  run: (flags) => unattended('backup', flags, () => backUp(flags)),
+  run: (flags) =>
+    unattended('backup', flags, () =>
+      flags.follow || flags.incremental ? saveChanges(flags) : backUp(flags),
+    ),
 });
 
-async function backUp(flags: FlagValues<typeof backupFlags>): Promise<JobResult> {
+async function backUp(flags: Flags): Promise<JobResult> {
   const retention = readRetention(flags.keep, flags['keep-last']);
   const targets = (await readTargets(flags, process.env)).map(withPatientLogin);
   const folder = writableFolder(resolve(flags.to), '--to', privateFolder);
@@ -78,10 +88,7 @@ async function backUp(flags: FlagValues<typeof backupFlags>): Promise<JobResult>
       isSurvivor: flags['from-survivor'],
       savesRejected: true,
     });
-    // k3s serves only gRPC on its client port, and Kubernetes has no use for the v2 API.
-    const mayHaveV2 = /^3\.[0-5]\./.test(backup.manifest.etcdVersion) && !backup.isOfKubernetes;
-    const asked = flags['without-v2'] ? [] : [...targets, ...backup.answering];
-    const missing = await missingV2Keys(asked, mayHaveV2);
+    const missing = await missingIn(backup, [...targets, ...backup.answering], flags);
     if (missing) warn(missing.message);
     const rotateNow = async (removed: string[]): Promise<string[]> => {
       signal.throwIfAborted();
@@ -95,10 +102,31 @@ async function backUp(flags: FlagValues<typeof backupFlags>): Promise<JobResult>
   }
 }
 
-/** etcd checks a password slowly on purpose, which takes many seconds on a busy machine. */
-const loginWithinMs = 20_000;
+function refuseConflicts(flags: Flags): void {
+  const [mode, other] = (['follow', 'incremental', 'from-survivor', 'json'] as const).filter(
+    (name) => flags[name],
+  );
+  if (other !== undefined && (flags.follow || flags.incremental))
+    throw new DrillError(`\`--${mode}\` and \`--${other}\` cannot be combined. Remove one.`);
+}
 
-const withPatientLogin = ({ credentials, ...target }: EtcdTarget): EtcdTarget => ({
-  ...target,
-  ...(credentials && { credentials: { ...credentials, loginWithinMs } }),
-});
+async function saveChanges(flags: Flags): Promise<JobResult> {
+  refuseConflicts(flags);
+  const retention = readRetention(flags.keep, flags['keep-last']);
+  let targets: EtcdTarget[] = [];
+  const { followChanges } = await import('./backup/follow-changes.ts');
+  const request = {
+    folder: writableFolder(resolve(flags.to), '--to', privateFolder),
+    isOnce: flags.incremental,
+    retention,
+    readTargets: async () => (targets = await readTargets(flags, process.env)),
+    missingIn: (backup: Backup) => missingIn(backup, targets, flags),
+  };
+  return followChanges(request, flags);
+}
+
+function missingIn(backup: Backup, targets: readonly EtcdTarget[], flags: Flags) {
+  // k3s serves only gRPC on its client port, and Kubernetes has no use for the v2 API.
+  const mayHaveV2 = /^3\.[0-5]\./.test(backup.manifest.etcdVersion) && !backup.isOfKubernetes;
+  return missingV2Keys(flags['without-v2'] ? [] : targets, mayHaveV2);
+}

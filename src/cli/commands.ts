@@ -87,7 +87,7 @@ export const commandGroups: Readonly<Record<string, Readonly<Record<string, List
       () => import('./rehearse.ts'),
     ),
     backup: listed('Take a verified backup of a cluster', () => import('./backup.ts')),
-    'backup verify': listed('Verify a backup file', () => import('./backup/verify.ts')),
+    'backup verify': listed('Verify a backup or a folder', () => import('./backup/verify.ts')),
     recover: listed('Write back keys that were deleted by mistake', () => import('./recover.ts')),
     rescue: listed(
       'Rebuild a backup from the files of members that are down',

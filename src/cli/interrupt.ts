@@ -37,6 +37,20 @@ export async function beforeInterruptSignal<T>(work: () => Promise<T>): Promise<
   }
 }
 
+/** Lets a signal abort one part of a command, which cleans up by itself. */
+export async function interruptWhile<T>(work: (signal: AbortSignal) => Promise<T>): Promise<T> {
+  const ended = new AbortController();
+  const onSignal = (signal: NodeJS.Signals): void => ended.abort(interruptedBy(signal));
+  for (const signal of signals) process.once(signal, onSignal);
+  try {
+    const result = await work(ended.signal);
+    ended.signal.throwIfAborted();
+    return result;
+  } finally {
+    for (const signal of signals) process.off(signal, onSignal);
+  }
+}
+
 const interruptedBy = (signal: NodeJS.Signals): DrillError =>
   new DrillError(`interrupted by ${signal}`, exitCode.interrupted);
 

@@ -23,8 +23,11 @@ import type { Silence } from '../etcd/explain-silence.ts';
 import { type StatusAnswer, askStatus, firstVoter, isAnswer } from '../etcd/locate-member.ts';
 import { countKeys, readKeys } from '../etcd/read-keys.ts';
 import { DrillError, exitCode } from '../lib/errors.ts';
+import { fromHere } from '../lib/from-here.ts';
 import { visible } from '../lib/format.ts';
 import { accessFlags, on, readTargets } from './access.ts';
+import { momentFlags, withoutMoment } from './backup/moment-flags.ts';
+import { namedMoment } from './backup/name-moment.ts';
 import { command } from './command.ts';
 import { commandLine } from './command-line.ts';
 import { loginOf } from './diagnose/login.ts';
@@ -43,7 +46,7 @@ const flags = {
     mayBeEmpty: true,
   }),
   revision: flag.integer({ min: 1, max: 1e15 }, 'Compare with the keys at this revision'),
-  from: flag.text('FILE', 'Compare with the keys in this backup; - is a pipe'),
+  from: flag.text('FILE|FOLDER', 'Compare with this backup or these saved changes; - is a pipe'),
   changed: flag.switch('Write back keys that have another value now, too'),
   since: flag.integer({ min: 1, max: 1e15 }, 'List changes since this revision'),
   'without-lease': flag.switch('Write back keys that had a lease, too, such as locks'),
@@ -56,6 +59,7 @@ const flags = {
   'skip-hash-check': skipHashCheck,
   endpoints: flag.text('HOST:PORT,...', 'Ask the first voter in this list that is up to date'),
   on,
+  ...momentFlags,
   ...accessFlags,
 } as const;
 type Flags = FlagValues<typeof flags>;
@@ -80,6 +84,10 @@ export default command({
   run: async (given) => {
     if (given.revision !== undefined && given.from !== undefined)
       throw new DrillError('`--revision` and `--from` both say what the keys were. Remove one.');
+    if (given.until !== undefined && given.from === undefined)
+      throw new DrillError(
+        '`--until` selects a moment of saved changes. Name their folder with `--from`.',
+      );
     // Node.js replaces such bytes in arguments, so no key would match.
     if (given.prefix.includes('\uFFFD'))
       throw new DrillError(
@@ -89,7 +97,7 @@ export default command({
     await using client = openClient(target);
     try {
       if (given.revision === undefined && given.from === undefined) await list(client, given);
-      else return await recover(client, given);
+      else return await recover(client, await withMomentSaved(given));
     } catch (error) {
       if (!(error instanceof EtcdError)) throw error;
       await requireLeader(target, error);
@@ -159,6 +167,15 @@ async function list(client: EtcdClient, given: Flags): Promise<void> {
     throw new DrillError(
       'Nothing was written. Say what the keys were with `--revision` or `--from`, as the list suggests.',
     );
+}
+
+/** The command that writes back then names the saved file, so it has the keys that were shown. */
+async function withMomentSaved(given: Flags): Promise<Flags> {
+  const moment =
+    given.from === undefined ? undefined : await namedMoment(backupPath(given.from), given);
+  if (moment === undefined) return given;
+  const { takeMoment } = await import('./backup/take-moment.ts');
+  return { ...withoutMoment(given), from: fromHere(await takeMoment(moment, given)) };
 }
 
 async function recover(client: EtcdClient, given: Flags): Promise<number> {

@@ -1,8 +1,11 @@
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { chooseImage } from '../rehearse/choose-image.ts';
 import { findNextMinor } from '../rehearse/next-minor.ts';
 import { hasOnlyOwnKeys, onlyOwnKeys } from '../rehearse/only-own-keys.ts';
 import { rehearsalDrill, rehearsalSpec } from '../rehearse/rehearsal-drill.ts';
+import { proveChanges } from '../backup/continuous/moment/prove-changes.ts';
+import { backupPath } from '../backup/packed/snapshot-source.ts';
+import { openWorkFolder, removeAbandoned } from '../backup/rescue/work-folder.ts';
 import { releaseOf } from '../backup/restore/release-of.ts';
 import { openSnapshot } from '../backup/snapshot/open-snapshot.ts';
 import { refuseNewer } from '../backup/snapshot/refuse-newer.ts';
@@ -19,11 +22,13 @@ import { createReporters, defaultReporters } from '../report/formats/create.ts';
 import { readResult } from '../report/matrix/results.ts';
 import { runDrill } from '../run/run-drill.ts';
 import { kubernetesLines } from './backup/kubernetes-lines.ts';
-import { ageCheck } from './backup/name-backup.ts';
+import { ageCheck, manifestAt } from './backup/name-backup.ts';
+import { type NamedMoment, namedMoment } from './backup/name-moment.ts';
+import { surroundingsOf, takeMoment } from './backup/take-moment.ts';
 import { type JobResult, reportBadFlags, unattended } from './backup/unattended.ts';
 import { command } from './command.ts';
 import { commandLine } from './command-line.ts';
-import { interruptSignal } from './interrupt.ts';
+import { interruptSignal, interruptWhile } from './interrupt.ts';
 import { etcdSources } from './run-flags.ts';
 import { runName } from '../run/run-name.ts';
 import {
@@ -33,6 +38,7 @@ import {
   settleRehearsal,
 } from './settle-rehearsal.ts';
 import { screen } from './screen.ts';
+import { writableFolder } from './writable-folder.ts';
 
 export default command({
   flags: rehearseFlags,
@@ -43,7 +49,7 @@ export default command({
   notes: [etcdSources],
   exitCodes: {
     0: 'The backup restores',
-    1: 'The restored cluster differs from the backup, or the backup is older than `--max-age`',
+    1: 'The restored cluster differs from the backup, saved changes do not lead to the next full backup, or the backup is older than `--max-age`',
     2: 'Inconclusive, for example because the backup has no keys, its etcd is not available, or `--max-age` meets an unknown age',
     3: 'The backup was rejected, or the rehearsal could not run',
   },
@@ -69,7 +75,14 @@ export default command({
 
 async function run(flags: RehearseFlags): Promise<JobResult> {
   const requireRecent = ageCheck(flags);
-  const settled = await settleRehearsal(flags, process.env);
+  const moment = await namedMoment(backupPath(flags.file), flags);
+  if (moment) requireRecent(moment.catalog.folder, manifestAt(moment));
+  await using opened = new AsyncDisposableStack();
+  const replayed = moment && (await replayAndProve(moment, flags, opened));
+  const settled = await settleRehearsal(
+    { ...flags, file: replayed?.path ?? flags.file },
+    process.env,
+  );
   const { path, prefixDepth, members, output } = settled;
   const reporter = createReporters(
     flags.reporter.length > 0 ? flags.reporter : defaultReporters(process.env),
@@ -80,13 +93,12 @@ async function run(flags: RehearseFlags): Promise<JobResult> {
     },
   );
   const announce = printSteps(process.stderr);
-  await using opened = new AsyncDisposableStack();
   const { snapshot, manifest } = await announce('read the file', async () => {
     const backup = opened.use(await openBackup(path, flags.manifest));
     const options = { prefixDepth, skipHashCheck: flags['skip-hash-check'] };
     return { snapshot: await openSnapshot(backup, options), manifest: backup.manifest };
   });
-  requireRecent(path, manifest);
+  if (!moment) requireRecent(path, manifest);
   const engine = withNetwork(await ensureEngine({ env: process.env, announce }), flags);
   const toolbox = await ensureToolbox({ engine, announce });
   const release = releaseOf({ summary: snapshot, ...(manifest && { manifest }) }, snapshot.members);
@@ -97,7 +109,7 @@ async function run(flags: RehearseFlags): Promise<JobResult> {
   refuseNewer(snapshot, image.version);
 
   const nextMinor = await findNextMinor({ engine, announce }, image.version);
-  const plan = { ...settled, snapshot, manifest, nextMinor };
+  const plan = { ...settled, snapshot, manifest, nextMinor, changes: replayed?.proof };
   const name = runName('rehearse');
   // The report contains facts about the backup, so only its owner may read it.
   const folder = privateFolder(join(output, name));
@@ -121,7 +133,11 @@ async function run(flags: RehearseFlags): Promise<JobResult> {
     timeoutMs: settled.timeoutMs,
     operations: 0,
     keep: settled.keep,
-    invocation: { command: commandOf(flags, image), seed: 0, machine: machineOf(engine) },
+    invocation: {
+      command: commandOf({ ...flags, ...replayed?.pinned }, image),
+      seed: 0,
+      machine: machineOf(engine),
+    },
     notices: [
       ...(hasOnlyOwnKeys(snapshot.prefixes) ? [onlyOwnKeys] : []),
       ...kubernetesLines(snapshot.kubernetes).map((line) => line.trim()),
@@ -134,4 +150,20 @@ async function run(flags: RehearseFlags): Promise<JobResult> {
   if (exitCode === 0) return { exitCode, snapshot };
   const headline = (await readResult(folder))?.json.headline ?? 'It has no result.';
   return { exitCode, cause: `${headline} See ${join(folder, 'report.html')}` };
+}
+
+/** The result of the replay lasts only as long as `opened`: a timer would fill the disk with them. */
+async function replayAndProve(
+  moment: NamedMoment,
+  flags: RehearseFlags,
+  opened: AsyncDisposableStack,
+) {
+  const output = writableFolder(resolve(flags.output));
+  await removeAbandoned(output);
+  const to = await openWorkFolder(output, opened);
+  const path = await takeMoment(moment, flags, { to });
+  const proof = await interruptWhile((signal) =>
+    proveChanges(moment, { ...surroundingsOf(flags, to), signal }),
+  );
+  return { path, proof, pinned: { until: flags.until ?? String(moment.position.revision) } };
 }

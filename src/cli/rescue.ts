@@ -1,7 +1,7 @@
 import { standardInput } from '../backup/packed/snapshot-source.ts';
 import { consultDisks } from '../backup/rescue/consult-disks.ts';
 import { type Copied, copyCluster } from '../backup/rescue/copy-cluster.ts';
-import { findEtcd } from '../backup/rescue/replay/find-etcd.ts';
+import { findEtcd, minorFor } from '../backup/rescue/replay/find-etcd.ts';
 import { examine, listDeletions, rescue, type Surroundings } from '../backup/rescue/rescue.ts';
 import { removeAbandoned, withWorkFolder } from '../backup/rescue/work-folder.ts';
 import { removeLeftovers } from '../backup/take/part-files.ts';
@@ -94,7 +94,7 @@ async function perform(given: Given, work: string, signal: AbortSignal): Promise
     work,
     signal,
     warn,
-    etcdFor: (replay) => findEtcd(replay, choice),
+    etcdFor: (replay) => findEtcd(minorFor(replay), choice),
   };
   const copies = withUniqueNames(copied, folders);
   const sources = [...copies, ...folders];

@@ -9,6 +9,8 @@ export default command({
     'restore backups --on prod.yaml': 'Print the plan for the newest backup in a folder',
     'restore backups --on prod.yaml --yes': 'Restore it, or go on with an interrupted restore',
     'restore backups --on prod.yaml --stage-only --yes': 'Prove that the hosts can restore it',
+    'restore backups --on prod.yaml --until 412903':
+      'Print the plan for one moment of saved changes',
     'restore --on prod.yaml --undo': 'Show how to undo a restore, and what that drops',
     'restore backups --prepare restore.db': 'Write a snapshot for the restore of Talos or k0s',
     'restore backup.db --member m1=http://10.0.0.1:2380=/var/lib/etcd --member m2=http://10.0.0.2:2380':
@@ -25,6 +27,7 @@ export default command({
   },
   run: async (flags) => {
     if (flags['stage-only']) refuseBesideStageOnly(flags);
+    if (flags.until !== undefined) refuseBesideUntil(flags);
     refuseConflicts(flags);
     const { file, on } = flags;
     // What reaches other hosts takes long to load, and `--member` needs none of it.
@@ -63,6 +66,17 @@ function refuseBesideStageOnly(flags: GivenFlags): void {
   if (other !== undefined)
     throw new DrillError(
       `\`--stage-only\` only tries a restore on the hosts. Remove \`--${other}\`.`,
+    );
+}
+
+function refuseBesideUntil({ member, undo }: GivenFlags): void {
+  if (undo)
+    throw new DrillError(
+      '`--until` selects what to restore, and `--undo` ends a restore. Remove one.',
+    );
+  if (member.length > 0)
+    throw new DrillError(
+      'With `--member`, all hosts need the same file. Save it with `drill backup verify FOLDER --until …`, and name that instead.',
     );
 }
 

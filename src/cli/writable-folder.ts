@@ -18,3 +18,12 @@ export function writableFolder(
   );
   return path;
 }
+
+export function isWritable(folder: string): boolean {
+  try {
+    accessSync(folder, constants.W_OK);
+    return true;
+  } catch {
+    return false;
+  }
+}

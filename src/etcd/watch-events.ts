@@ -27,8 +27,12 @@ export interface SentEvent {
   readonly prev?: StoredKeyValue | undefined;
 }
 
+/** The code of gRPC with which etcd refuses to send an answer above 2 GB. */
+export const resourceExhausted = 8;
+
 interface Handlers extends Pick<RpcHandlers, 'onEnd'> {
-  onEvent(event: SentEvent): void;
+  /** `message` is the event as etcd sent it. */
+  onEvent(event: SentEvent, message: Buffer): void;
   /** Called after the events of an answer. */
   onAnswer(answer: Omit<WatchResponse, 'events'>, hadEvents: boolean): void;
 }
@@ -60,8 +64,9 @@ function answerReader(handlers: Handlers): (chunk: Buffer) => void {
     ({ number, begin, from, to }, bytes) => {
       const isEvent = number === WatchResponseSchema.field.events.number;
       hadEvents ||= isEvent;
-      if (isEvent) handlers.onEvent(eventIn(bytes.subarray(from, to)));
-      else rest.push(bytes.subarray(begin, to));
+      if (!isEvent) return void rest.push(bytes.subarray(begin, to));
+      const message = bytes.subarray(from, to);
+      handlers.onEvent(eventIn(message), message);
     },
     () => {
       handlers.onAnswer(fromBinary(WatchResponseSchema, Buffer.concat(rest)), hadEvents);
@@ -71,7 +76,8 @@ function answerReader(handlers: Handlers): (chunk: Buffer) => void {
   );
 }
 
-function eventIn(message: Buffer): SentEvent {
+/** Decodes etcd's `mvccpb.Event`. Keys and values are views of it. */
+export function eventIn(message: Buffer): SentEvent {
   const { field } = EventSchema;
   const whole = spanOf(message);
   let isPut = true;

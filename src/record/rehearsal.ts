@@ -107,6 +107,19 @@ export const rehearsal = z.object({
   live: found(
     z.object({ endpoint: z.string(), clusterId: z.string(), keys: z.int(), revision: z.int() }),
   ).optional(),
+  changes: z
+    .discriminatedUnion('kind', [
+      z.object({
+        kind: z.literal('compared'),
+        revisions: z.int(),
+        keys: z.int(),
+        differing: z.int(),
+      }),
+      z.object({ kind: z.literal('not-compared'), isAcrossGap: z.boolean() }),
+      z.object({ kind: z.enum(['failed', 'unknown']), reason: z.string() }),
+    ])
+    .optional()
+    .describe('The replay of saved changes from one full backup to the next'),
   peakMemoryBytes: z.int().optional().describe('Of drill, up to the end of the comparison'),
 });
 export type Rehearsal = z.infer<typeof rehearsal>;

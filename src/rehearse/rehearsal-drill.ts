@@ -34,6 +34,8 @@ export interface RehearsalPlan extends InspectOptions {
   /** Endpoints of the live cluster to compare with. */
   readonly live: readonly EtcdTarget[] | undefined;
   readonly nextMinor: NextMinor;
+  /** Only for a moment of saved changes. */
+  readonly changes?: Rehearsal['changes'];
   /** Leaves the restored cluster running. */
   readonly keep: boolean;
 }
@@ -131,7 +133,12 @@ async function restore(
   return write;
 }
 
-function factsOfFile({ snapshot, manifest, quotaBytes }: RehearsalPlan): Partial<Rehearsal> {
+function factsOfFile({
+  snapshot,
+  manifest,
+  quotaBytes,
+  changes,
+}: RehearsalPlan): Partial<Rehearsal> {
   const { prefixes, kubernetes: _, copy: _copy, ...summary } = snapshot;
   return {
     snapshot: summary,
@@ -139,6 +146,7 @@ function factsOfFile({ snapshot, manifest, quotaBytes }: RehearsalPlan): Partial
     manifestErrors: manifest === undefined ? [] : disagreements(snapshot, manifest),
     quota: { bytes: quotaBytes ?? defaultQuotaBytes, isDefault: quotaBytes === undefined },
     prefixes: prefixRows(prefixes, undefined),
+    ...(changes && { changes }),
   };
 }
 

@@ -19,6 +19,7 @@ test('drill has a fault for every rule in compose/alerts.yaml', () => {
     ['EtcdRequestsFailing', 'quorum-lost'],
     ['EtcdCertificateExpires', 'certificates'],
     ['EtcdBackupTooOld', 'timers-stopped'],
+    ['EtcdChangesBehind', 'timers-stopped'],
     ['EtcdBackupMissing', 'timers-missing'],
     ['EtcdRehearsalTooOld', 'timers-stopped'],
     ['EtcdRehearsalMissing', 'timers-missing'],
@@ -30,7 +31,7 @@ test('no hint or limit of the tests keeps a rule in compose/alerts.yaml from bei
     const fault = { startMs: 90_000 - rule.forMs, endMs: 660_000 };
     return judged(rule, { all: { fault } }).state;
   });
-  expect(states).toEqual(Array(11).fill('right'));
+  expect(states).toEqual(Array(12).fill('right'));
 });
 
 test('the dashboard asks valid questions', () => {

@@ -11,7 +11,7 @@ const rules = readRules('compose/alerts.yaml').alerts.filter(
 function filesAfter(hours: number): string {
   const endedMs = Date.now() - hours * 3_600_000;
   const success = { endedMs, durationMs: 1, sizeBytes: 1, revision: 1 };
-  return jobMetrics({ job: 'backup', name: 'my "etcd"', exitCode: 0, success });
+  return jobMetrics({ job: 'backup', name: 'my "etcd"', exitCode: 0, success, currentMs: endedMs });
 }
 
 test(
@@ -31,6 +31,7 @@ test(
     }
     expect(firing).toEqual({
       EtcdBackupTooOld: [27, expect.closeTo(Date.now() / 3_600_000, -1)],
+      EtcdChangesBehind: [25, 27],
       EtcdBackupMissing: [],
       EtcdRehearsalTooOld: [],
       EtcdRehearsalMissing: [0],

@@ -39,8 +39,32 @@ test('an intact backup passes every check', () => {
       ],
       ['backup.next-minor', 'held', 'etcd 3.7.3 has 120 of 120 keys'],
       ['backup.live', 'held', '120 keys at revision 500, 120 in the file (300 revisions since)'],
+      ['backup.changes', 'not-exercised', 'No folder of `backup --follow` was rehearsed'],
     ],
   );
+});
+
+test.each([
+  [
+    { kind: 'compared', revisions: 9, keys: 5, differing: 0 },
+    'held',
+    '5 of 5 keys match after a replay of 9 revisions',
+  ],
+  [
+    { kind: 'compared', revisions: 9, keys: 5, differing: 1 },
+    'violated',
+    '1 key differs after a replay of 9 revisions',
+  ],
+  [{ kind: 'failed', reason: 'It ended early' }, 'violated', 'It ended early'],
+  [{ kind: 'unknown', reason: 'No etcd' }, 'inconclusive', 'No etcd'],
+  [
+    { kind: 'not-compared', isAcrossGap: true },
+    'not-exercised',
+    'Not compared: a gap comes before the last full backup',
+  ],
+] as const)('saved changes with the proof %j are %s', (changes, status, said) => {
+  const verdict = rehearsalAssertions.at(-1)?.().judge(rehearsedRun({ changes }));
+  expect(verdict).toMatchObject({ assertion: 'backup.changes', status, summary: said });
 });
 
 test('other drills skip every backup check', () => {

@@ -50,6 +50,7 @@ describe('drill rehearse', { timeout: 180_000 }, () => {
       'backup.quota': 'held',
       'backup.next-minor': 'not-exercised',
       'backup.live': 'not-exercised',
+      'backup.changes': 'not-exercised',
     });
     expect(stdout).toContain('keys is 191, expected 192');
     expect(stdout).toContain('191 of 191 keys match (14.8 KiB), with revisions and leases');

@@ -4,7 +4,7 @@ import { isProxy } from '../../etcd/is-proxy.ts';
 import { countKeys, endOf } from '../../etcd/read-keys.ts';
 import { supports } from '../../etcd/releases/features.ts';
 import { hasFlaw } from '../../etcd/releases/releases.ts';
-import { watchEvents } from '../../etcd/watch-events.ts';
+import { resourceExhausted, watchEvents } from '../../etcd/watch-events.ts';
 import { spanOf, startsWith } from '../../lib/span.ts';
 import { DrillError, messageOf } from '../../lib/errors.ts';
 import { type ChangeLog, changeLog } from './change-log.ts';
@@ -22,8 +22,6 @@ export interface Changes {
 /** A busy member needs more than a minute for an answer with a million events. */
 const silentWithinMs = 300_000;
 const askEveryMs = 200;
-/** The code of gRPC with which etcd refuses to send an answer above 2 GB. */
-const resourceExhausted = 8;
 
 /** etcd reads all keys of these revisions again, which slows a member down that many clients use. */
 const usualRevisions = 100_000;

@@ -4,7 +4,7 @@ import { revisions } from '../snapshot/revisions.ts';
 import { openSnapshotFile } from '../snapshot/snapshot-file.ts';
 import { between } from './judge/chain.ts';
 import { headOf } from './read-database.ts';
-import type { Replay } from './replay/data-folder.ts';
+import type { Replay } from './replay/log.ts';
 import { forEachEntry } from './replay/entries.ts';
 import { type Workplace, replay, ReplayFailed } from './replay/replay.ts';
 import { hashOfPut, type Request, requestOf } from './wal/entry.ts';
@@ -51,19 +51,24 @@ export async function readPast(what: Replay, place: Workplace): Promise<Past> {
       addDeleted(deletions, revision, kv.key.toString());
     }
   }
-  const largest = deletions
-    .filter(({ keys }) => keys >= largeDeletionKeys)
-    .toSorted((a, b) => b.keys - a.keys)
-    .slice(0, mostDeletions);
   const summary = {
-    deletions: largest.toSorted((a, b) => a.revision - b.revision),
+    deletions: largestOf(deletions),
     firstRevision: what.base.revision,
     lastRevision,
   };
   return { path, summary, writes };
 }
 
-function addDeleted(deletions: Deletion[], revision: number, key: string): void {
+/** In the order of their revisions. */
+export const largestOf = <T extends Deletion>(deletions: readonly T[]): T[] =>
+  deletions
+    .filter(({ keys }) => keys >= largeDeletionKeys)
+    .toSorted((a, b) => b.keys - a.keys)
+    .slice(0, mostDeletions)
+    .toSorted((a, b) => a.revision - b.revision);
+
+/** Takes the deleted keys of one revision after the other. */
+export function addDeleted(deletions: Deletion[], revision: number, key: string): void {
   const last = deletions.at(-1);
   if (last && (last.revision === revision || last.keys < largeDeletionKeys)) deletions.pop();
   if (last?.revision !== revision) return void deletions.push({ revision, keys: 1, prefix: key });

@@ -15,7 +15,7 @@ import { type Deletions, readPast, replayUntil } from './point-in-time.ts';
 import { type FoundBackups, readBackups } from './read-backups.ts';
 import { putCollector, unreadableDatabase } from './read-database.ts';
 import { readFolder, type Source } from './read-folder.ts';
-import type { Replay } from './replay/data-folder.ts';
+import type { Replay } from './replay/log.ts';
 import type { Etcd } from './replay/find-etcd.ts';
 import { EtcdExited, type Workplace, replay, ReplayFailed } from './replay/replay.ts';
 import { saveBackup } from './save-backup.ts';

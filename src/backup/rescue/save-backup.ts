@@ -9,7 +9,7 @@ import { nameFinally, writeText } from '../take/write-stream.ts';
 import type { Evidence } from './evidence.ts';
 import type { Doubt } from './judge/doubt.ts';
 import { type Judgement, reachOf } from './judge/judge.ts';
-import type { Replay } from './replay/data-folder.ts';
+import type { Replay } from './replay/log.ts';
 
 export interface Result {
   /** Of the database that etcd left, which has no checksum yet. */
@@ -62,13 +62,22 @@ export async function saveBackup(
       ...(isPointInTime && { isPointInTime }),
     },
   };
-  await appendFile(summary.path, Buffer.from(sha256, 'hex'), { flush: true });
-  await writeText(manifestPath(summary.path), `${JSON.stringify(manifest, null, 2)}\n`);
-  const path = join(to, file);
+  return nameAsBackup(summary.path, manifest, to);
+}
+
+/** Gives a database its checksum and its manifest, and moves both into the folder `to` on the same disk. */
+export async function nameAsBackup(
+  database: string,
+  manifest: Manifest,
+  to: string,
+): Promise<Taken> {
+  await appendFile(database, Buffer.from(manifest.sha256, 'hex'), { flush: true });
+  await writeText(manifestPath(database), `${JSON.stringify(manifest, null, 2)}\n`);
+  const path = join(to, manifest.file);
   // The backup last, so that every backup with a final name has a manifest.
   await nameFinally(to, [
-    [manifestPath(summary.path), manifestPath(path)],
-    [summary.path, path],
+    [manifestPath(database), manifestPath(path)],
+    [database, path],
   ]);
   return { path, manifest };
 }

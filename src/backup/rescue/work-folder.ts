@@ -8,15 +8,21 @@ import { nameOf } from '../take/take-backup.ts';
 
 /** Creates a private folder for copies, and removes it after `use`. */
 export async function withWorkFolder<T>(to: string, use: (work: string) => Promise<T>): Promise<T> {
-  const work = partPath(to, nameOf(new Date().toISOString(), 0));
-  try {
-    await mkdir(work, { mode: 0o700 });
-    await writeFile(ownerFileIn(work), `${process.pid}\n${processScope()}`);
-    return await use(work);
-  } finally {
-    await rm(work, { recursive: true, force: true });
-  }
+  await using opened = new AsyncDisposableStack();
+  return await use(await openWorkFolder(to, opened));
 }
+
+/** The same folder, which lasts as long as `opened`. */
+export async function openWorkFolder(to: string, opened: AsyncDisposableStack): Promise<string> {
+  const work = partPath(to, nameOf(new Date().toISOString(), (made += 1)));
+  opened.defer(() => rm(work, { recursive: true, force: true }));
+  await mkdir(work, { mode: 0o700 });
+  await writeFile(ownerFileIn(work), `${process.pid}\n${processScope()}`);
+  return work;
+}
+
+/** Tells the folders of one process and millisecond apart. */
+let made = 0;
 
 /** Removes the folders of rescues that were killed. Returns those that may still be in use. */
 export async function removeAbandoned(to: string): Promise<string[]> {

@@ -65,6 +65,14 @@ export function readClusterState({ database }: SnapshotFile) {
 const isRoot = ([name, record]: [string, Buffer]): boolean =>
   name === 'root' && record.includes('\x1a\x04root');
 
+/** Whether authentication is on, and the revision that every change of users and roles raises. */
+export function readAuth({ database }: SnapshotFile): { enabled: boolean; revision: number } {
+  const root = readBuckets(database).get('auth');
+  const items = root === undefined ? [] : walk(database, root, 'ascending');
+  const auth = new Map(Array.from(items, ({ key, value }) => [key.toString(), value]));
+  return { enabled: auth.get('authEnabled')?.[0] === 1, revision: integer(auth, 'authRevision') };
+}
+
 /** Not in the summary, which reports contain. */
 export function readUserNames({ database }: SnapshotFile): string[] {
   const root = readBuckets(database).get('authUsers');

@@ -38,9 +38,9 @@ export interface Candidates {
 }
 
 /** With fewer keys than this share of an earlier backup, somebody may have deleted them by mistake. */
-const leastShare = 0.5;
+export const leastShare = 0.5;
 /** Backups go on after such a mistake, and it may take days until somebody notices it. */
-const noticedWithinMs = 7 * 86_400_000;
+export const noticedWithinMs = 7 * 86_400_000;
 
 /** Chooses the newest backup. It never falls back to an older one in silence: each caller decides which doubts stop it. */
 export async function chooseNewest(

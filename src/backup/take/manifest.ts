@@ -72,6 +72,8 @@ export const manifestSchema = z.strictObject({
       isPointInTime: z.literal(true).optional(),
     })
     .optional(),
+  /** The full backup that saved changes were replayed onto. Then `takenAt` is the time of the replayed moment. */
+  replayed: z.strictObject({ file: z.string(), sha256: z.string() }).optional(),
 });
 export type Manifest = z.infer<typeof manifestSchema>;
 
@@ -87,8 +89,9 @@ export const isWhole = (manifest: Manifest): boolean => {
   );
 };
 
-/** Its data is older than its date, so it is never the newest backup of a folder. */
-export const isPointInTime = ({ rescued }: Manifest): boolean => rescued?.isPointInTime === true;
+/** The cluster may have had later writes when the file was made, so it is never the newest backup of a folder. */
+export const isPointInTime = ({ rescued, replayed }: Manifest): boolean =>
+  rescued?.isPointInTime === true || replayed !== undefined;
 
 /** A backup keeps its manifest when it is packed. */
 export function manifestPath(backup: string): string {

@@ -3,6 +3,7 @@ import { rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { DrillError, explained } from '../../lib/errors.ts';
 import { amount, count } from '../../lib/format.ts';
+import { rotateChanges } from '../continuous/files/rotate-changes.ts';
 import { NoRoomToUnpack, unpack } from '../packed/unpack.ts';
 import { openSnapshot } from '../snapshot/open-snapshot.ts';
 import { backupsIn, type KeptBackup, packedCopyOf, takenMs } from './backup-folder.ts';
@@ -68,7 +69,7 @@ const earlier = (backups: readonly KeptBackup[], taken: Taken, nowMs: number): K
     .toSorted((a, b) => takenMs(b) - takenMs(a));
 
 /**
- * Removes expired backups and their manifests. Leaves files without a manifest of drill alone, and backups that may be
+ * Removes expired backups with their manifests and changes, unless a kept moment needs them. Leaves files without a manifest of drill alone, and backups that may be
  * of another cluster with the same id: `warn` gets a message about those. Adds each file to `removed` at once,
  * because a later one may fail.
  */
@@ -87,7 +88,9 @@ export async function rotate(
     const all = earlier(own, taken, nowMs);
     const damaged = due.length === 0 ? [] : await damagedFull(all, taken, warn);
     const isIntact = (backup: KeptBackup): boolean => !damaged.includes(backup);
-    for (const backup of withoutLastFull(due.filter(isIntact), all.filter(isIntact), warn))
+    const old = withoutLastFull(due.filter(isIntact), all.filter(isIntact), warn);
+    const sinceMs = keptSinceMs(own, taken, retention, nowMs);
+    for (const backup of await rotateChanges(folder, old, { sinceMs, nowMs }, removed))
       removed.push(await removeBackup(backup));
     return removed;
   };
@@ -96,6 +99,12 @@ export async function rotate(
     (reason) =>
       `The new backup ${taken.path} is complete, but older ones could not be removed: ${reason}. Remove them by hand, and let this user write to ${folder}, or the disk will fill up.`,
   );
+}
+
+/** From when on the rules keep every moment of the saved changes. */
+function keptSinceMs(...request: Parameters<typeof expired>): number {
+  const [, , { withinMs = 0 }, nowMs] = request;
+  return Math.min(nowMs - withinMs, ...counted(...request).map(takenMs));
 }
 
 /** The backups of the cluster of `taken`, also from before a restore. Its files must show that, not only its id. */

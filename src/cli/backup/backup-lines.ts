@@ -8,6 +8,8 @@ import { amount } from '../../lib/format.ts';
 
 export function backupLine(manifest: Manifest): string {
   if (manifest.rescued) return rescuedLine(manifest);
+  if (manifest.replayed)
+    return `${amount(manifest.keys, 'key')} at revision ${manifest.revision}, ${sizeText(manifest.sizeBytes)}, replayed from ${manifest.replayed.file} of cluster ${manifest.clusterId}`;
   const { keys, revision, sizeBytes, member, clusterId, etcdVersion, survivor, silentMembers } =
     manifest;
   const lines = [

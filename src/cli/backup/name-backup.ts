@@ -1,5 +1,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { basesFor } from '../../backup/continuous/files/chains.ts';
+import type { Moment } from '../../backup/continuous/moment/find-moment.ts';
 import { backupPath } from '../../backup/packed/snapshot-source.ts';
 import type { Manifest } from '../../backup/take/manifest.ts';
 import { readAge } from '../../backup/take/read-retention.ts';
@@ -9,6 +11,7 @@ import { flag } from '../flag.ts';
 import type { FlagTable, FlagValues } from '../flags.ts';
 import { warnings } from '../screen.ts';
 import { ageText } from './backup-lines.ts';
+import { momentFlags } from './moment-flags.ts';
 
 /** How `rehearse` and `backup verify` are told which backup is meant. */
 export const backupFlags = {
@@ -19,6 +22,7 @@ export const backupFlags = {
     otherwise: 'the one beside it',
   }),
   'max-age': flag.text('AGE', 'Fail if the backup is older than AGE, for example 26h or 8d'),
+  ...momentFlags,
 } as const satisfies FlagTable;
 
 type BackupFlags = FlagValues<typeof backupFlags>;
@@ -31,6 +35,12 @@ export async function namedBackup({ file }: Pick<BackupFlags, 'file'>): Promise<
   if (!isFolder || existsSync(join(path, 'member/snap/db'))) return path;
   const warn = (message: string): void => void warnings.write(`drill: Warning: ${message}\n`);
   return (await chooseBackup(path, [], { warn })).path;
+}
+
+/** For `ageCheck`: a moment is as old as the last time at which it was known to be current. */
+export function manifestAt({ chain, position }: Moment): Manifest | undefined {
+  const [base] = basesFor(chain, position.revision);
+  return base && { ...base.manifest, takenAt: new Date(position.currentMs).toISOString() };
 }
 
 /** Reads `--max-age`. The result throws a `DrillError` for a backup that is older, or of unknown age. */

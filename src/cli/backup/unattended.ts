@@ -22,7 +22,7 @@ export const unattendedFlags = inGroup('Unattended', {
   }),
 } as const satisfies FlagTable);
 
-type UnattendedFlags = FlagValues<typeof unattendedFlags>;
+export type UnattendedFlags = FlagValues<typeof unattendedFlags>;
 
 export interface JobResult {
   readonly exitCode: number;
@@ -61,15 +61,20 @@ export async function unattended(
   if (file !== undefined)
     await attempt(() => writeMetrics(file, { job, exitCode: result.exitCode, success }));
   await attempt(async () => {
-    const webhook = readWebhook(flags, env);
-    if (webhook === undefined || code() === exitCode.held) return;
-    const causes = inOneLine([result.cause ?? [], problems].flat().join('\n'));
+    if (readWebhook(flags, env) === undefined || code() === exitCode.held) return;
+    const causes = [result.cause ?? [], problems].flat().join('\n');
     const text = `The ${job} of etcd on ${hostname()} ended with exit code ${code()}: ${causes}`;
-    const problem = await sendText(webhook, 'the webhook', text, env);
-    if (problem !== undefined) throw new DrillError(`The failure was not reported: ${problem}.`);
+    await notify(flags, text, env);
   });
   if (end.status === 'rejected') throw end.reason;
   return code();
+}
+
+/** Tells the webhook, if there is one. Throws a `DrillError`. */
+export async function notify(flags: UnattendedFlags, text: string, env = process.env) {
+  const webhook = readWebhook(flags, env);
+  const problem = webhook && (await sendText(webhook, 'the webhook', inOneLine(text), env));
+  if (problem) throw new DrillError(`The failure was not reported: ${problem}.`);
 }
 
 /** Reports a mistake in other flags as a failure of the job, because nobody reads the output of a timer. */
@@ -102,7 +107,7 @@ const successOf = ({ exitCode: code, snapshot }: JobResult, durationMs: number) 
   code === exitCode.held && snapshot ? { ...snapshot, endedMs: Date.now(), durationMs } : undefined;
 
 /** The collector may read at any moment, and as another user. */
-function writeMetrics(path: string, end: Omit<JobEnd, 'name'>): void {
+export function writeMetrics(path: string, end: Omit<JobEnd, 'name'>): void {
   if (!path.endsWith('.prom'))
     throw new DrillError(
       `\`--metrics-file ${path}\`: expected a name that ends with .prom, because the node exporter reads no others.`,
@@ -127,7 +132,7 @@ function writeMetrics(path: string, end: Omit<JobEnd, 'name'>): void {
 }
 
 /** No message quotes the address, nor the value of the flag, which may be the address by mistake. */
-function readWebhook({ 'webhook-file': file }: UnattendedFlags, env: NodeJS.ProcessEnv) {
+export function readWebhook({ 'webhook-file': file }: UnattendedFlags, env: NodeJS.ProcessEnv) {
   if (file === undefined && !env['DRILL_WEBHOOK']) return undefined;
   if (file !== undefined && !existsSync(file))
     throw new DrillError('`--webhook-file` names no file. Save the address in one, and name that.');

@@ -1,4 +1,7 @@
 import minorOf from 'semver/functions/minor.js';
+import { readCatalog } from '../../backup/continuous/files/chains.ts';
+import { newerBackup } from '../../backup/continuous/moment/newer-backup.ts';
+import { backupPath } from '../../backup/packed/snapshot-source.ts';
 import { openBackup } from '../../backup/take/open-backup.ts';
 import { type VerifiedBackup, verifyBackup } from '../../backup/take/verify-backup.ts';
 import { command, json } from '../command.ts';
@@ -9,7 +12,9 @@ import { skipHashCheck } from '../restore/restore-flags.ts';
 import { ageText, alarmText, backupLine, sizeText } from './backup-lines.ts';
 import { flawsOf } from './flaws.ts';
 import { kubernetesLines } from './kubernetes-lines.ts';
-import { ageCheck, backupFlags, namedBackup } from './name-backup.ts';
+import type { MomentFlags } from './moment-flags.ts';
+import { ageCheck, backupFlags, manifestAt, namedBackup } from './name-backup.ts';
+import { namedMoment } from './name-moment.ts';
 
 export default command({
   flags: {
@@ -19,6 +24,7 @@ export default command({
   },
   notes: [
     'Reads the checksum, every page and every revision; `etcdutl snapshot status` does not, and accepts damaged files. To verify that a backup restores, run `drill rehearse FILE`.',
+    'For a folder of `drill backup --follow`, it reads all files, and lists what can be restored, the gaps and the large deletions. With `--until`, it saves that moment as a backup in `moments/`, and verifies that.',
   ],
   exitCodes: {
     0: 'The backup is intact',
@@ -29,7 +35,13 @@ export default command({
   run: async (flags) => {
     const { json: asJson, manifest, 'skip-hash-check': isAccepted } = flags;
     const requireRecent = ageCheck(flags);
-    const path = await namedBackup(flags);
+    const catalog = await changesToVerify(flags);
+    if (catalog)
+      return (await import('./verify-folder.ts')).verifyFolder(catalog, asJson, requireRecent);
+    const moment = await namedMoment(backupPath(flags.file), flags);
+    const path = moment
+      ? await (await import('./take-moment.ts')).takeMoment(moment, flags)
+      : await namedBackup(flags);
     await using backup = await openBackup(path, manifest);
     const verified = await verifyBackup(backup, { skipHashCheck: isAccepted });
     const flaws = flawsOf(verified.summary, verified.manifest);
@@ -37,10 +49,17 @@ export default command({
     if (asJson) print(JSON.stringify({ ...verified, summary, flaws }, null, 2));
     else say(...verifiedLines(verified));
     if (flaws.length > 0) return exitCode.violated;
-    requireRecent(path, verified.manifest);
+    requireRecent(path, moment ? manifestAt(moment) : verified.manifest);
     return exitCode.held;
   },
 });
+
+/** Those of a folder, unless a moment is named or the folder has gone on with full backups alone. */
+async function changesToVerify({ file, until }: MomentFlags & { readonly file: string }) {
+  if (until !== undefined) return undefined;
+  const catalog = await readCatalog(backupPath(file));
+  return catalog.newestName === undefined || (await newerBackup(catalog)) ? undefined : catalog;
+}
 
 /** What is unknown about a raw copy of a database. */
 export const rawRisks = [

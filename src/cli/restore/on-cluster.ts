@@ -1,5 +1,6 @@
 import { statSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
+import { momentsIn } from '../../backup/continuous/files/change-file.ts';
 import { backupPath, standardInput } from '../../backup/packed/snapshot-source.ts';
 import { peekSnapshot } from '../../backup/snapshot/open-snapshot.ts';
 import { backupsIfAny } from '../../backup/take/backup-folder.ts';
@@ -28,6 +29,7 @@ import { ageText } from '../backup/backup-lines.ts';
 import { commandLine } from '../command-line.ts';
 import { performRepair, type Prepared, preparing } from '../repair.ts';
 import { print, say, screen, warnings } from '../screen.ts';
+import { withMomentSaved } from './choose-moment.ts';
 import { oldDataLines } from './old-data-lines.ts';
 import { accessOf, openCluster } from './open-cluster.ts';
 import { readBump } from './read-bump.ts';
@@ -39,17 +41,19 @@ import { hereText, toolHere } from './tool-here.ts';
 import { goOnCommand, undoCommand, waysOut } from './ways-out.ts';
 
 /** `restore` without `--member`: restores the whole cluster, or prints the plan or the script. */
-export async function restoreOnCluster(flags: RestoreFlags): Promise<number | void> {
-  readBump(flags); // refuses a wrong value at once
+export async function restoreOnCluster(given: RestoreFlags): Promise<number | void> {
+  readBump(given); // refuses a wrong value at once
   await using opened = new AsyncDisposableStack();
   // Only the backup tells whether drill must know the hosts: with k3s it need not.
-  const found = await openCluster(flags, opened).catch((error: unknown) => {
-    if (error instanceof DrillError && !flags['stage-only']) return error;
+  const found = await openCluster(given, opened).catch((error: unknown) => {
+    if (error instanceof DrillError && !given['stage-only']) return error;
     throw error;
   });
   const known = found instanceof DrillError ? undefined : found;
-  if (known && flags['stage-only']) requireStageable(known, flags);
-  const unfinished = known && !flags.abandon ? unfinishedIn(known) : undefined;
+  if (known && given['stage-only']) requireStageable(known, given);
+  const unfinished = known && !given.abandon ? unfinishedIn(known) : undefined;
+  const goesOn = unfinished !== undefined && given.until === undefined;
+  const flags = goesOn ? given : await withMomentSaved(given, known && clusterIdsOf(known));
   const choice = await choose(flags, known, unfinished);
   const { done, prepare } = preparing(flags.yes ? screen : warnings);
   const file = opened.use(await choice.read(() => openBackup(choice.path)));
@@ -163,7 +167,8 @@ async function choose(
   if (!statSync(given, { throwIfNoEntry: false })?.isDirectory()) return namedBackup(given);
   if (unfinished === undefined) return chooseBackup(given, survey ? clusterIdsOf(survey) : []);
   const { backup } = unfinished;
-  const own = (await backupsIfAny(given)).find(({ manifest }) => manifest.sha256 === backup.sha256);
+  const saved = [...(await backupsIfAny(given)), ...(await backupsIfAny(momentsIn(given)))];
+  const own = saved.find(({ manifest }) => manifest.sha256 === backup.sha256);
   if (own && !isForgotten(unfinished)) return namedBackup(own.path);
   throw new DrillError(
     [

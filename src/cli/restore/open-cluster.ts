@@ -1,4 +1,3 @@
-import { accessSync, constants } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { standardInput } from '../../backup/packed/snapshot-source.ts';
 import { readClusterFile } from '../../cluster/external/cluster-file.ts';
@@ -7,6 +6,7 @@ import { DrillError } from '../../lib/errors.ts';
 import type { Access } from '../../repair/restore/shared-steps.ts';
 import { type Survey, surveyCluster } from '../../repair/restore/survey.ts';
 import { program } from '../screen.ts';
+import { isWritable } from '../writable-folder.ts';
 import type { GivenFlags } from './restore-flags.ts';
 
 /** Looks at the cluster of `--on`. */
@@ -36,13 +36,4 @@ export function accessOf({ on, output = 'reports' }: GivenFlags, backups: string
     program: program(),
     saveTo: basename(folder) === savedIn ? folder : join(folder, savedIn),
   };
-}
-
-function isWritable(folder: string): boolean {
-  try {
-    accessSync(folder, constants.W_OK);
-    return true;
-  } catch {
-    return false;
-  }
 }

@@ -17,6 +17,7 @@ import { chooseBackup, namedBackup } from '../../repair/restore/choose-backup.ts
 import { prepareSnapshot } from '../../repair/restore/prepare-snapshot.ts';
 import { interruptSignal } from '../interrupt.ts';
 import { say } from '../screen.ts';
+import { withMomentSaved } from './choose-moment.ts';
 import { sourceLines } from './plan-lines.ts';
 import type { RestoreFlags } from './restore-flags.ts';
 import { backupWarnings } from './short-plan.ts';
@@ -31,7 +32,7 @@ export async function prepareRestore(flags: RestoreFlags, target: string): Promi
   const taken = [to, manifestPath(to)].find((path) => existsSync(path));
   if (taken !== undefined)
     throw new DrillError(`${taken} exists, and \`--prepare\` replaces nothing. Name a new file.`);
-  const given = backupPath(flags.file);
+  const given = backupPath((await withMomentSaved(flags)).file);
   const isFolder = statSync(given, { throwIfNoEntry: false })?.isDirectory();
   const choice = isFolder ? await chooseBackup(given, []) : namedBackup(given);
   await using file = await choice.read(() => openBackup(choice.path));

@@ -1,5 +1,6 @@
 import { DrillError } from '../../lib/errors.ts';
 import { on } from '../access.ts';
+import { momentFlags } from '../backup/moment-flags.ts';
 import { type FlagTable, type FlagValues, inGroup } from '../flags.ts';
 import { flag } from '../flag.ts';
 
@@ -22,6 +23,7 @@ export const restoreFlags = {
   'stage-only': flag.switch('Try the restore on each host without an outage, and remove it'),
   prepare: flag.text('FILE', 'Write a snapshot with a raised revision, for another restore tool'),
   output: flag.text('DIR', 'Write the report to a new folder in DIR', { otherwise: 'reports' }),
+  ...momentFlags,
   ...inGroup('After an earlier restore', {
     undo: flag.switch('Bring back the data from before a restore'),
     id: flag.text('ID', 'Undo this restore', { otherwise: 'the unfinished one' }),

@@ -482,6 +482,7 @@ export declare type AuthStatusRequest = Message<"etcdserverpb.AuthStatusRequest"
 };
 export declare const AuthStatusRequestSchema: GenMessage<AuthStatusRequest>;
 export declare type AuthStatusResponse = Message<"etcdserverpb.AuthStatusResponse"> & {
+  enabled: boolean;
   authRevision: bigint;
 };
 export declare const AuthStatusResponseSchema: GenMessage<AuthStatusResponse>;

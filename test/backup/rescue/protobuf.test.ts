@@ -4,7 +4,12 @@ import { expect, test } from 'vitest';
 import { encode } from '../../../src/backup/rescue/wal/protobuf.ts';
 
 test('`encode` writes the same bytes as the library', () => {
-  const value = fc.oneof(fc.maxSafeNat(), fc.nat(300), fc.bigInt(0n, 2n ** 64n - 1n), fc.uint8Array({ maxLength: 300, size: 'max' }));
+  const value = fc.oneof(
+    fc.maxSafeNat(),
+    fc.nat(300),
+    fc.bigInt(0n, 2n ** 64n - 1n),
+    fc.uint8Array({ maxLength: 300, size: 'max' }),
+  );
   const message = fc.array(fc.tuple(fc.integer({ min: 1, max: 2000 }), value));
   const isSame = fc.property(message, (fields) => {
     const writer = new BinaryWriter();

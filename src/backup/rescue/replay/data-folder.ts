@@ -4,33 +4,23 @@ import { join } from 'node:path';
 import { DrillError } from '../../../lib/errors.ts';
 import { contentPath } from '../../packed/snapshot-source.ts';
 import { openSnapshotFile } from '../../snapshot/snapshot-file.ts';
-import type { Database } from '../evidence.ts';
-import { termIn } from '../judge/chain.ts';
-import { reachOf, type Route } from '../judge/judge.ts';
 import { headOf } from '../read-database.ts';
-import { type Entry, requestOf } from '../wal/entry.ts';
 import { encode, type Message, numbered } from '../wal/protobuf.ts';
 import { type Checksum, framed, recordTypes } from '../wal/records.ts';
 import { encodeSnapFile, encodeVoters, type RaftSnapshot } from '../wal/snap-file.ts';
-import { forEachEntry } from './entries.ts';
 import { guestId, visitOf } from './guest.ts';
-
-export interface Replay extends Pick<Route, 'base' | 'entries'> {
-  /** Leaves out compactions, so that the result has every revision after `base`. */
-  readonly keepsHistory?: boolean;
-}
+import type { Log } from './log.ts';
 
 export const databaseIn = (folder: string): string => join(folder, 'member/snap/db');
 
 /** The index of the last entry in the folder of a replay. */
-export const removalIndexOf = (replay: Replay): number => reachOf(replay) + 2;
+export const removalIndexOf = ({ lastIndex }: Log): number => lastIndex + 2;
 
 /** Writes the data folder of a member that has this database, and knows that these entries are committed. */
-export async function writeDataFolder(folder: string, replay: Replay): Promise<void> {
-  const { base, entries } = replay;
+export async function writeDataFolder(folder: string, log: Log): Promise<void> {
+  const { base, term } = log;
   for (const part of ['snap', 'wal'])
     await mkdir(join(folder, 'member', part), { recursive: true, mode: 0o700 });
-  const term = base.term || (termIn(entries, base.index) ?? 1);
   const snapshot = { index: base.index, term, voters: base.members.map(({ id }) => id) };
   if (base.index > 0) {
     const name = `member/snap/${nameOf(term, base.index)}.snap`;
@@ -38,7 +28,7 @@ export async function writeDataFolder(folder: string, replay: Replay): Promise<v
   }
   const written = await Promise.allSettled([
     copyDatabase(base, databaseIn(folder)),
-    writeLog(join(folder, `member/wal/${nameOf(0, 0)}.wal`), snapshot, replay),
+    writeLog(join(folder, `member/wal/${nameOf(0, 0)}.wal`), snapshot, log),
   ]);
   for (const each of written) if (each.status === 'rejected') throw each.reason;
 }
@@ -47,7 +37,7 @@ const nameOf = (...numbers: readonly number[]): string =>
   numbers.map((number) => number.toString(16).padStart(16, '0')).join('-');
 
 /** Up to 3.5, etcd takes its members and its version from the store of the v2 API. */
-function v2StoreOf({ members, clusterVersion }: Database): string {
+function v2StoreOf({ members, clusterVersion }: Log['base']): string {
   const values = members.map(({ id, name, peerUrls, clientUrls, isLearner }) => [
     id,
     {
@@ -72,7 +62,7 @@ function nodeOf(path: string, content: string | object): object {
 }
 
 async function copyDatabase(
-  { name, path, copy, transaction }: Database,
+  { name, path, copy, transaction }: Log['base'],
   to: string,
 ): Promise<void> {
   if (path === undefined) return;
@@ -90,8 +80,8 @@ export async function trimDatabase(path: string): Promise<void> {
   await truncate(path, pageCount * pageSize);
 }
 
-async function writeLog(path: string, snapshot: RaftSnapshot, replay: Replay): Promise<void> {
-  const commit = removalIndexOf(replay);
+async function writeLog(path: string, snapshot: RaftSnapshot, entries: Log): Promise<void> {
+  const commit = removalIndexOf(entries);
   const id = guestId(commit);
   using log = openLog(path);
   log.write(recordTypes.crc, []);
@@ -101,19 +91,15 @@ async function writeLog(path: string, snapshot: RaftSnapshot, replay: Replay): P
   let { term } = snapshot;
   if (snapshot.index > 0)
     log.write(recordTypes.snapshot, numbered(snapshot.index, term, encodeVoters(snapshot.voters)));
-  await forEachEntry(replay.entries, (entry) => {
-    term = entry.term;
-    const data = isSkipped(entry, replay) ? Buffer.alloc(0) : entry.data;
-    log.write(recordTypes.entry, numbered(Number(entry.changesMembers), term, entry.index, data));
+  await entries.forEach(({ changesMembers, term: own, index, data }) => {
+    term = own;
+    log.write(recordTypes.entry, numbered(Number(changesMembers), term, index, data));
   });
   for (const [at, data] of visitOf(id).entries())
     log.write(recordTypes.entry, numbered(1, term, commit - 1 + at, data));
   log.write(recordTypes.state, numbered(term, 0, commit));
   log.flush();
 }
-
-const isSkipped = (entry: Entry, { keepsHistory = false }: Replay): boolean =>
-  keepsHistory && requestOf(entry).compacts === true;
 
 const framesPerWrite = 32;
 

@@ -7,7 +7,7 @@ import { releaseToChoose } from '../../../etcd/releases/releases.ts';
 import { DrillError } from '../../../lib/errors.ts';
 import { imageOfMinor } from '../../../docker/images/image-of-minor.ts';
 import { listedIn } from '../judge/chain.ts';
-import type { Replay } from './data-folder.ts';
+import type { Replay } from './log.ts';
 
 /** What a member runs. `image` is on the Docker Engine of this machine. */
 export interface Release {
@@ -40,9 +40,8 @@ export interface EtcdChoice {
  * Chooses, in this order: what the user named, the release of the members, any of their minor version. An `etcd` in PATH
  * comes before an image.
  */
-export async function findEtcd(replay: Replay, choice: EtcdChoice): Promise<Etcd> {
+export async function findEtcd(minor: number, choice: EtcdChoice): Promise<Etcd> {
   const { image, program } = choice;
-  const minor = minorFor(replay);
   if (program !== undefined) return requireRecent(await programAt(program), minor);
   const local = image === undefined ? await programInPath(minor) : undefined;
   const own =
@@ -63,6 +62,12 @@ export async function findEtcd(replay: Replay, choice: EtcdChoice): Promise<Etcd
   const { reference, version } = await imageFor(found.engine, minor, choice);
   const isGuess = image === undefined && (version !== own?.version || own.isGuess === true);
   return requireRecent({ kind: 'image', engine: found.engine, reference, version, isGuess }, minor);
+}
+
+/** Whether `findEtcd` has anything to choose from. It pulls and builds nothing. */
+export async function etcdAtHand(minor: number): Promise<'program' | 'docker' | undefined> {
+  if (await programInPath(minor)) return 'program';
+  return (await findEngine({ env: process.env })).state === 'none' ? undefined : 'docker';
 }
 
 /** The lowest minor version that reads the database and all entries; 0 if they do not tell. */

@@ -1,19 +1,14 @@
 import { rm, statfs } from 'node:fs/promises';
 import { DrillError } from '../../../lib/errors.ts';
 import { bytes, cutText } from '../../../lib/format.ts';
-import {
-  databaseIn,
-  removalIndexOf,
-  type Replay,
-  trimDatabase,
-  writeDataFolder,
-} from './data-folder.ts';
+import { databaseIn, removalIndexOf, trimDatabase, writeDataFolder } from './data-folder.ts';
 import type { Etcd } from './find-etcd.ts';
 import { isReplayed } from './guest.ts';
-import { runEtcd, signalled } from './run-etcd.ts';
+import { type Log, logOfMembers, type Replay } from './log.ts';
+import { type Run, runEtcd, signalled } from './run-etcd.ts';
 
 /** Where and with what entries are applied. */
-export interface Workplace {
+export interface Workplace extends Pick<Run, 'upkeep'> {
   readonly etcd: Etcd;
   /** Each replay empties it. */
   readonly folder: string;
@@ -26,15 +21,20 @@ export class ReplayFailed extends DrillError {}
 /** etcd did not get to the end of the entries. The cause may be damage that only it notices, or this machine. */
 export class EtcdExited extends DrillError {}
 
+/** `applyLog` for the entries of members. */
+export const replay = (what: Replay, place: Workplace): Promise<string> =>
+  applyLog(logOfMembers(what), place);
+
 /** Lets etcd apply entries to a copy of a database, and returns the path of that copy. */
-export async function replay(what: Replay, { etcd, folder, signal }: Workplace): Promise<string> {
+export async function applyLog(what: Log, { etcd, ...run }: Workplace): Promise<string> {
+  const { folder } = run;
   await rm(folder, { recursive: true, force: true });
   await writeDataFolder(folder, what);
   const learners = what.base.members.filter(({ isLearner }) => isLearner).length;
-  const { status, output } = await runEtcd(etcd, { folder, learners, signal });
+  const { status, output } = await runEtcd(etcd, { ...run, learners });
   if (status > signalled)
     throw new DrillError(
-      `The etcd of the replay was killed by signal ${status - signalled}, so nothing was saved. The files of the members are unchanged. Check whether this machine ran out of memory, and run the command again.`,
+      `The etcd of the replay was killed by signal ${status - signalled}, so nothing was saved. The original files are unchanged. Check whether this machine ran out of memory, and run the command again.`,
     );
   const path = databaseIn(folder);
   // A lower status says nothing: a member that stops before it has served may end with 0 or 1.
@@ -46,7 +46,7 @@ export async function replay(what: Replay, { etcd, folder, signal }: Workplace):
   return path;
 }
 
-function hasAllEntries(path: string, what: Replay): boolean {
+function hasAllEntries(path: string, what: Log): boolean {
   try {
     return isReplayed({ path, index: removalIndexOf(what) });
   } catch (error) {
@@ -63,7 +63,7 @@ async function requireRoom(folder: string): Promise<void> {
   const { bavail, bsize } = await statfs(folder);
   if (bavail * bsize >= leastFreeBytes) return;
   throw new DrillError(
-    `The disk of ${folder} filled up during the replay: ${bytes(bavail * bsize)} are free. Nothing was saved, and the files of the members are unchanged. Make room there, or name another folder with \`--to\`.`,
+    `The disk of ${folder} filled up during the replay: ${bytes(bavail * bsize)} are free. Nothing was saved, and the original files are unchanged. Make room there, or use a folder on another disk.`,
   );
 }
 

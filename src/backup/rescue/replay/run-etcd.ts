@@ -1,8 +1,8 @@
 import { constants } from 'node:os';
 import { resolve } from 'node:path';
 import { execa } from 'execa';
+import minorOf from 'semver/functions/minor.js';
 import { docker } from '../../../docker/docker-errors.ts';
-import type { Engine } from '../../../docker/engine.ts';
 import { saveFiles, tarOf } from '../../../docker/folder-tar.ts';
 import { type OneShot, type OneShotEnd, runOnce } from '../../../docker/run-once.ts';
 import { databaseIn } from './data-folder.ts';
@@ -13,6 +13,8 @@ export interface Run {
   readonly folder: string;
   /** How many the database lists: since 3.6, etcd does not start with more than it allows. */
   readonly learners: number;
+  /** Besides its log, etcd finishes the compaction in it, or first defragments the database. */
+  readonly upkeep?: 'compact' | 'defragment';
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -23,19 +25,22 @@ export const signalled = 128;
 export async function runEtcd(etcd: Etcd, run: Run): Promise<OneShotEnd> {
   try {
     return etcd.kind === 'program'
-      ? await runProgram(etcd.path, run)
+      ? await runProgram(etcd, run)
       : await docker(etcd.engine, 'run etcd for the replay', () => runImage(etcd, run));
   } finally {
     run.signal?.throwIfAborted();
   }
 }
 
-async function runProgram(path: string, run: Run): Promise<OneShotEnd> {
+async function runProgram(
+  { path, version }: Etcd & { kind: 'program' },
+  run: Run,
+): Promise<OneShotEnd> {
   const { exitCode, signal, stderr } = await execa(path.includes('/') ? resolve(path) : path, {
     cwd: run.folder,
     // The variables of a real member must not reach it.
     extendEnv: false,
-    env: { PATH: process.env['PATH'] ?? '', ...settingsOf(run) },
+    env: { PATH: process.env['PATH'] ?? '', ...settingsOf(run, version) },
     reject: false,
     timeout: withinMs,
     ...(run.signal && { cancelSignal: run.signal }),
@@ -45,7 +50,7 @@ async function runProgram(path: string, run: Run): Promise<OneShotEnd> {
 }
 
 async function runImage(
-  { engine, reference }: { readonly engine: Engine; readonly reference: string },
+  { engine, reference, version }: Etcd & { kind: 'image' },
   run: Run,
 ): Promise<OneShotEnd> {
   const { folder, signal } = run;
@@ -54,7 +59,7 @@ async function runImage(
   const cleared = (built ?? []).flatMap((each) => /^ETCD_\w+/.exec(each) ?? []);
   const variables = {
     ...Object.fromEntries(cleared.map((name) => [name, ''])),
-    ...settingsOf(run),
+    ...settingsOf(run, version),
   };
   return runOnce(engine, {
     image: reference,
@@ -70,7 +75,8 @@ async function runImage(
 const withinMs = 3_600_000;
 
 /** As variables, because each version ignores those that it does not know. */
-const settingsOf = ({ learners }: Run): Record<string, string> => ({
+const settingsOf = ({ learners, upkeep }: Run, version: string): Record<string, string> => ({
+  ...(upkeep && upkeepSetting(upkeep, version)),
   ETCD_DATA_DIR: '.',
   ETCD_LISTEN_PEER_URLS: guestUrl,
   ETCD_LISTEN_CLIENT_URLS: 'unix://client:0',
@@ -85,6 +91,15 @@ const settingsOf = ({ learners }: Run): Record<string, string> => ({
   HTTP_PROXY: 'http://127.0.0.1:0',
   HTTPS_PROXY: 'http://127.0.0.1:0',
 });
+
+/** 3.6 refuses to start with both names of a setting. */
+function upkeepSetting(upkeep: NonNullable<Run['upkeep']>, version: string) {
+  const prefix = minorOf(version) < 6 ? 'ETCD_EXPERIMENTAL' : 'ETCD';
+  // When it exits, etcd waits only for the batch of a compaction that has begun.
+  return upkeep === 'compact'
+    ? { [`${prefix}_COMPACTION_BATCH_LIMIT`]: String(2 ** 31 - 1) }
+    : { [`${prefix}_BOOTSTRAP_DEFRAG_THRESHOLD_MEGABYTES`]: '1' };
+}
 
 const inside = '/replay';
 
