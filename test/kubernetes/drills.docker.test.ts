@@ -1,3 +1,4 @@
+import { join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
 import { connectEngine } from '../../src/docker/connect-engine.ts';
 import { ensureApiServer } from '../../src/docker/images/ensure-api-server.ts';
@@ -62,6 +63,22 @@ test('names the objects that API servers show after a restore without a higher r
     /^API servers? of m1.*: \d+ objects? shown although gone: m\d-\d+/,
   );
 });
+
+test.each([
+  ['prepared', 0, ['held', 'held', 'held']],
+  ['backup', 1, ['held', 'violated', 'violated']],
+])(
+  'what running API servers list after a plain restore of the %s file',
+  async (file, code, statuses) => {
+    const drillFile = join(import.meta.dirname, 'plain-restore.ts');
+    const { exitCode, stdout, checks } = await run(drillFile, '--set', `file=${file}`);
+    expect(
+      checks.map(({ status }) => status),
+      stdout,
+    ).toEqual(statuses);
+    expect(exitCode, stdout).toBe(code);
+  },
+);
 
 test('solutions of the exercise repair the lists, and wrong fixes do not', async () => {
   using folder = temporaryFolder();
