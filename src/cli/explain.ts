@@ -47,7 +47,7 @@ export default command({
   exitCodes: {
     0: 'There was no incident',
     1: 'There was at least one incident',
-    2: 'No incident was found, but the logs lack members or the time that was asked for',
+    2: 'No incident was found, but the logs lack members, time or lines of level info',
     3: 'The logs could not be read, or have no line of etcd',
   },
   run: async (given) => {
@@ -96,7 +96,7 @@ function questionOf(given: Flags, nowMs: number): Question {
     throw new DrillError(
       `\`--since ${given.since}\` is not before ${given.until === undefined ? 'now' : `\`--until ${given.until}\``}.`,
     );
-  return { zone, sinceMs, untilMs };
+  return { zone, sinceMs, untilMs, nowMs };
 }
 
 /** The logs are saved, so that the lines which an incident names can be looked up. */

@@ -1,23 +1,19 @@
-import type { Span } from '../facts/span.ts';
 import { amount } from '../lib/format.ts';
 import { listed } from '../lib/listed.ts';
 import type { Logs, MemberLog } from './logs.ts';
+import { type Asked, missingTime } from './missing-time.ts';
 import { unknownMember } from './read/gather-logs.ts';
-
-/** The time that was asked for. */
-export interface Asked {
-  readonly sinceMs?: number | undefined;
-  readonly untilMs?: number | undefined;
-}
 
 /** Why "no incident" would not be the whole truth. */
 export interface Gap {
-  readonly code: 'missing-member' | 'missing-time' | 'unknown-zone' | 'not-fetched';
+  readonly code:
+    | 'missing-member'
+    | 'missing-time'
+    | 'only-warnings'
+    | 'unknown-zone'
+    | 'not-fetched';
   readonly text: string;
 }
-
-/** A quiet member and a missing part of its log look the same, so only a longer time counts as missing. */
-const quietMs = 600_000;
 
 export function gapsOf(logs: Logs, asked: Asked, shown: (atMs: number) => string): Gap[] {
   const members = logs.members.filter(({ id }) => id !== unknownMember);
@@ -26,6 +22,7 @@ export function gapsOf(logs: Logs, asked: Asked, shown: (atMs: number) => string
     ...members.flatMap((log) =>
       missingTime(log, members, asked, shown).map((text): Gap => ({ code: 'missing-time', text })),
     ),
+    ...onlyWarnings(members).map((text): Gap => ({ code: 'only-warnings', text })),
   ];
 }
 
@@ -48,28 +45,10 @@ function missingMembers({ urls, nameOf }: Logs, members: readonly MemberLog[]): 
   return isWhole ? [] : ['These lines do not show how many members the cluster has'];
 }
 
-function missingTime(
-  log: MemberLog,
-  members: readonly MemberLog[],
-  { sinceMs, untilMs }: Asked,
-  shown: (atMs: number) => string,
-): string[] {
-  const covered = coveredBy(log);
-  // Without a question, a log lacks time only if it is about another time than that of a peer.
-  const others = members.filter((other) => other !== log).map(coveredBy);
-  const fromMs = sinceMs ?? Math.min(...others.map(({ endMs }) => endMs));
-  const toMs = untilMs ?? Math.max(...others.map(({ startMs }) => startMs));
+function onlyWarnings(members: readonly MemberLog[]): string[] {
+  const names = members.filter(({ hasInfo }) => !hasInfo).map(({ name }) => name);
+  if (names.length === 0) return [];
   return [
-    ...(covered.startMs > fromMs + quietMs
-      ? [`The log of ${log.name} begins only at ${shown(covered.startMs)}`]
-      : []),
-    ...(covered.endMs < toMs - quietMs
-      ? [`The log of ${log.name} ends at ${shown(covered.endMs)}`]
-      : []),
+    `The lines of ${listed(names)} are only warnings and errors. etcd logs elections, starts and signals only with \`--log-level=info\``,
   ];
 }
-
-export const coveredBy = ({ startMs, endMs, reachesMs }: MemberLog): Span => ({
-  startMs,
-  endMs: Math.max(endMs, reachesMs),
-});

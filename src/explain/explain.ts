@@ -2,9 +2,10 @@ import { byStart, type Span } from '../facts/span.ts';
 import { DrillError } from '../lib/errors.ts';
 import { amount } from '../lib/format.ts';
 import { listed } from '../lib/listed.ts';
-import { type Asked, coveredBy, type Gap, gapsOf } from './coverage.ts';
+import { type Gap, gapsOf } from './coverage.ts';
 import { factsOf } from './facts.ts';
 import { type Incident, incidentsOf } from './incidents.ts';
+import { type Asked, coveredBy, shorterLogs } from './missing-time.ts';
 import { gatherLogs, unknownMember } from './read/gather-logs.ts';
 import type { ReadSource } from './read/read-source.ts';
 import { utc, wallText, type Zone } from './read/times.ts';
@@ -49,9 +50,9 @@ export function explain(all: readonly ReadSource[], question: Question = {}): Ex
   } = question;
   const asked = <T extends Span>(spans: readonly T[]): T[] =>
     spans.filter(({ startMs, endMs }) => endMs >= sinceMs && startMs <= untilMs).toSorted(byStart);
-  const members = parts
-    .flatMap((facts) => facts.members)
-    .filter(({ id }, _, logs) => id !== unknownMember || logs.length === 1)
+  const logs = parts.flatMap((facts) => facts.members);
+  const members = logs
+    .filter(({ id }) => id !== unknownMember || logs.length === 1)
     .map((log) => ({ name: log.name, versions: log.versions, ...coveredBy(log) }));
   const [firstMs, lastMs] = [
     Math.min(...members.map(({ startMs }) => startMs)),
@@ -66,9 +67,12 @@ export function explain(all: readonly ReadSource[], question: Question = {}): Ex
       code: 'missing-time',
       text: 'The logs have no line from the time that was asked for',
     });
+  const whole = isOutside
+    ? { startMs: firstMs, endMs: lastMs }
+    : { startMs: Math.max(sinceMs, firstMs), endMs: Math.min(untilMs, lastMs) };
+  const isMixed = logs.some(({ id }) => id === unknownMember);
   return {
-    startMs: isOutside ? firstMs : Math.max(sinceMs, firstMs),
-    endMs: isOutside ? lastMs : Math.min(untilMs, lastMs),
+    ...whole,
     members,
     zone,
     etcdLines: sources.reduce((sum, source) => sum + source.etcdLines, 0),
@@ -76,10 +80,7 @@ export function explain(all: readonly ReadSource[], question: Question = {}): Ex
     incidents: asked(parts.flatMap(incidentsOf)),
     timeline: asked(parts.flatMap(timelineOf)),
     gaps,
-    notes: notesOn(
-      all,
-      parts.some((facts) => facts.members.some(({ id }) => id === unknownMember)),
-    ),
+    notes: [...notesOn(all, isMixed), ...(gaps.length > 0 ? [] : shorterLogs(logs, whole, shown))],
   };
 }
 

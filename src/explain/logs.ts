@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { Span } from '../facts/span.ts';
 import type { Kind, LogEvent } from './events.ts';
 import { firstFrom, spanIndex } from './span-index.ts';
@@ -20,8 +21,18 @@ interface Recorded {
   /** The log is complete up to this time, if that is known. */
   readonly reachesMs: number;
   readonly events: readonly LogEvent[];
-  /** When it logged anything, sorted. */
+  /** When it may have logged anything, sorted. In a file that mixes members, a line without an id counts for each. */
   readonly activity: Float64Array;
+  /** The part of `activity` that is certainly its own. */
+  readonly ownActivity: Float64Array;
+  /** From its first to its last line in each file, sorted. */
+  readonly pieces: readonly Piece[];
+  /** Without a line of level info, it may leave out elections, starts and signals. */
+  readonly hasInfo: boolean;
+}
+
+export interface Piece extends Span {
+  readonly source: string;
 }
 
 /** From its first to its last line. Its events are sorted by time. */
@@ -34,9 +45,9 @@ export interface MemberLog extends Recorded, Span {
 const order: Partial<Record<Kind, number>> = { start: -1, 'link-up': 1, leader: 1, exit: 2 };
 
 export function memberLog(recorded: Recorded): MemberLog {
-  const events = recorded.events.toSorted(
-    (a, b) => a.startMs - b.startMs || (order[a.kind] ?? 0) - (order[b.kind] ?? 0),
-  );
+  const events = recorded.events
+    .toSorted((a, b) => a.startMs - b.startMs || (order[a.kind] ?? 0) - (order[b.kind] ?? 0))
+    .filter((event, index, sorted) => !isCopy(event, index, sorted));
   const byKind = Map.groupBy(events, ({ kind }) => kind);
   const indexes = new Map([...byKind].map(([kind, own]) => [kind, spanIndex(own)]));
   return {
@@ -49,6 +60,16 @@ export function memberLog(recorded: Recorded): MemberLog {
   };
 }
 
+/** Logs that overlap, such as two exports, have the same event in two places. */
+function isCopy(event: LogEvent, index: number, sorted: readonly LogEvent[]): boolean {
+  const { kind, startMs, source, line } = event;
+  for (let before = index - 1; ; before -= 1) {
+    const other = sorted[before];
+    if (other?.startMs !== startMs) return false;
+    if (other.kind === kind && isDeepStrictEqual({ ...other, source, line }, event)) return true;
+  }
+}
+
 /** etcd's default, for logs without a start. */
 export const electionMsOf = ({ electionMs }: MemberLog): number => electionMs ?? 1000;
 
@@ -58,8 +79,9 @@ export const othersOf = ({ members }: Logs, id: string): MemberLog[] =>
 export const logOf = ({ members }: Logs, id: string | undefined): MemberLog | undefined =>
   members.find((member) => member.id === id);
 
-export const loggedBetween = ({ activity }: MemberLog, fromMs: number, toMs: number): boolean =>
-  (activity[firstFrom(activity, fromMs)] ?? Infinity) <= toMs;
+/** Whether a line shows that its process ran. */
+export const loggedBetween = ({ ownActivity }: MemberLog, fromMs: number, toMs: number): boolean =>
+  (ownActivity[firstFrom(ownActivity, fromMs)] ?? Infinity) <= toMs;
 
 /** From its last line before a moment to its first line from then on. Infinite at the ends of the log. */
 export function silenceAt({ activity }: MemberLog, atMs: number): Span {

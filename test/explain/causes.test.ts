@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { repeated } from '../../src/explain/explain.ts';
 import {
+  byTime,
   causesIn,
   explained,
   type Files,
@@ -63,6 +64,22 @@ describe.each(runs)('%s', (name, truth) => {
       expect(await wrongCauses({ [member]: lines }, truth), `only ${member}`).toEqual([]);
       expect(await wrongCauses(Object.fromEntries(others), truth), `without ${member}`).toEqual([]);
     }
+  });
+
+  test('gets no wrong cause if members are mixed without a prefix', async () => {
+    const unnamed = truth.map((cause) => cause.replace(/ m\d$/, ' an unknown member'));
+    for (const files of [logs, withoutStarts(logs)]) {
+      const { incidents } = await explained({ all: byTime(files, (line) => line) });
+      const causes = incidents.flatMap(({ cause }) => cause ?? []);
+      expect(causes.filter((cause) => !truth.some((each) => each.startsWith(cause)))).toEqual([]);
+    }
+    const all = byTime(logs, (line) => line);
+    expect(await wrongCauses({ all }, [...truth, ...unnamed])).toEqual([]);
+  });
+
+  test('has the same incidents if every log is there twice', async () => {
+    const copies = Object.entries(logs).map(([member, lines]) => [`${member}.1`, lines] as const);
+    expect(causesIn(await explained({ ...logs, ...Object.fromEntries(copies) }))).toEqual(truth);
   });
 
   test('gets no wrong cause if a clock differs and etcd has not noticed', async () => {

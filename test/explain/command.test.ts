@@ -75,6 +75,22 @@ test('joins rotated files, and reads a linked file once', async () => {
   expect(await explain(path)).toMatchObject({ ...crash, etcdLines, members });
 });
 
+test('joins the files that etcd has rotated itself', async () => {
+  const lines = recorded('healthy').m1.filter((line) => line.includes('scheduled compaction'));
+  const path = saved('rotated by etcd', { 'etcd-2027-01-09T02-00-00.000': lines, etcd: lines });
+  expect((await explain(path)).members).toMatchObject([{ name: 'etcd' }]);
+});
+
+test('`--since` asks for the time until now', async () => {
+  const old = mapLines(recorded('healthy'), (line) => line.replace('"ts":"2027', '"ts":"2020'));
+  const path = saved('old', old);
+  const { from } = await explain(path);
+  expect(await explain(path, '--since', from)).toMatchObject({
+    exitCode: 2,
+    gaps: Array.from({ length: 3 }, () => ({ text: expect.stringContaining('ends at') })),
+  });
+});
+
 test('reads a pipe', async () => {
   const input = Object.values(killed).flat().join('\n');
   const { stdout } = await drill(['explain', '-', '--json', ...output], { input });

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { zoneOf } from '../../src/explain/read/times.ts';
-import { causesIn, explained, type Files, mapLines, recorded, timeIn } from './recorded.ts';
+import { byTime, causesIn, explained, type Files, mapLines, recorded, timeIn } from './recorded.ts';
 
 const onlyJson = (name: string): Files =>
   Object.fromEntries(
@@ -60,14 +60,6 @@ const forms: Record<string, (line: string, member: string) => string> = {
   'line ends of Windows': (line) => `${line}\r`,
 };
 
-const byTime = (files: Files, change: (line: string, member: string) => string): string[] =>
-  Object.entries(files)
-    .flatMap(([member, lines]) =>
-      lines.map((line) => ({ member, line, atMs: Date.parse(timeIn(line)) })),
-    )
-    .toSorted((a, b) => a.atMs - b.atMs)
-    .map(({ line, member }) => change(line, member));
-
 const arrangements: Record<string, Files> = {
   ...Object.fromEntries(Object.entries(forms).map(([name, form]) => [name, mapLines(logs, form)])),
   'newest first': Object.fromEntries(
@@ -98,9 +90,7 @@ test.for(Object.entries(arrangements))('%s', async ([name, files]) => {
 test('members mixed without a prefix get no wrong cause, and a note', async () => {
   const explanation = await explained({ all: byTime(onlyJson('slow-leader'), (line) => line) });
   expect(explanation.incidents.length).toBeGreaterThan(0);
-  expect(
-    causesIn(explanation).filter((cause) => !/^\?|^slow-disk (?:m1|an unknown)/.test(cause)),
-  ).toEqual([]);
+  expect(causesIn(explanation).filter((cause) => !/^\?|^slow-disk m1/.test(cause))).toEqual([]);
   expect(explanation.notes).toEqual([expect.stringContaining('mixed without a prefix')]);
 });
 

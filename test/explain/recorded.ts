@@ -66,3 +66,12 @@ export const withoutStarts = (files: Files): Files =>
       lines.slice(lines.findIndex((line) => line.includes('published local member')) + 1),
     ]),
   );
+
+/** The lines of all members in one file, as a log store exports them. */
+export const byTime = (files: Files, change: (line: string, member: string) => string): string[] =>
+  Object.entries(files)
+    .flatMap(([member, lines]) =>
+      lines.filter(timeIn).map((line) => ({ member, line, atMs: Date.parse(timeIn(line)) })),
+    )
+    .toSorted((a, b) => a.atMs - b.atMs)
+    .map(({ line, member }) => change(line, member));

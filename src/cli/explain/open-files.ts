@@ -43,9 +43,9 @@ export async function readFiles(paths: readonly string[], reading: Reading): Pro
 /** etcd's own files, which may lie in the same folder. */
 const isData = /(?:^|\/)db$|\.(?:db|wal|snap|tmp)$/;
 
-/** Rotation appends a number or a date, and the kubelet numbers the starts of a container. */
+/** Rotation appends a number or a date, etcd's own puts a time before `.log`, and the kubelet numbers the starts of a container. */
 const ownerOf = (name: string): string =>
-  name.replace(/\/\d+\.log[^/]*$|(?:\.previous)?\.log(?:[.-][^/]*)?$/, '');
+  name.replace(/\/\d+\.log[^/]*$|(?:\.previous|-\d{4}-\d\d-\d\dT[\d.-]+)?\.log(?:[.-][^/]*)?$/, '');
 
 function readInput(read: Read): Promise<void> {
   if (process.stdin.isTTY)

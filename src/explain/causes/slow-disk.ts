@@ -5,6 +5,7 @@ import type { Facts } from '../facts.ts';
 import { type Election, togetherMs } from '../facts/elections.ts';
 import type { Finding } from '../finding.ts';
 import { loggedBetween, logOf, type MemberLog, othersOf, withWait } from '../logs.ts';
+import { unknownMember } from '../read/gather-logs.ts';
 import { bursts, highest } from '../span-index.ts';
 
 const remedy =
@@ -12,7 +13,8 @@ const remedy =
 
 /** "Likely from slow disk" is no evidence: a healthy new leader logs it, too. */
 export const slowDisk = (facts: Facts): Finding[] => [
-  ...facts.members.flatMap(slowSyncs),
+  // Syncs that name no member may be one each of several members that were frozen.
+  ...facts.members.filter(({ id }) => id !== unknownMember).flatMap(slowSyncs),
   ...facts.failoversAt(-Infinity, Infinity).flatMap((election) => stalledLeader(election, facts)),
 ];
 

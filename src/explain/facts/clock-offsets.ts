@@ -49,14 +49,17 @@ export function withClocksAligned(logs: Logs, offsets: readonly ClockOffset[]): 
     );
     if (offset === undefined) return log;
     const { aheadMs } = offset;
+    const aligned = <T extends Span>(span: T): T => ({
+      ...span,
+      startMs: span.startMs - aheadMs,
+      endMs: span.endMs - aheadMs,
+    });
     return memberLog({
       ...log,
       activity: log.activity.map((atMs) => atMs - aheadMs),
-      events: log.events.map((event) => ({
-        ...event,
-        startMs: event.startMs - aheadMs,
-        endMs: event.endMs - aheadMs,
-      })),
+      ownActivity: log.ownActivity.map((atMs) => atMs - aheadMs),
+      pieces: log.pieces.map(aligned),
+      events: log.events.map(aligned),
     });
   });
   return { ...logs, members };

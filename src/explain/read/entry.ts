@@ -7,6 +7,8 @@ export interface Entry {
   readonly format: 'zap' | 'capnslog' | 'plain' | 'system';
   readonly message: string;
   readonly isFatal: boolean;
+  /** Its level is below that of a warning. False if it has none. */
+  readonly isInfo: boolean;
   readonly time: string | undefined;
   /** The file or the package that logged it. */
   readonly caller: string | undefined;
@@ -19,25 +21,33 @@ const capnslog = /^(\d{4}-\d\d-\d\d \d\d:\d\d:\d\d\.\d+) ([TDINWEC]) \| (?:([\w/
 const ofRaft = /^raft(\d{4}\/\d\d\/\d\d \d\d:\d\d:\d\d(?:\.\d+)?) (?:([A-Z]+): )?()(.*)/;
 const ofGo = /^(?:panic|fatal error|SIG(?:ABRT|BUS|FPE|ILL|SEGV)):/;
 const fatalLevel = /^(?:fatal|d?panic|critical|c)$/i;
+const infoLevel = /^(?:info|debug|notice|[tdin])$/i;
 
 export function entryOf({ text, program }: Unwrapped): Entry {
   if (text.startsWith('{')) return ofJson(text);
   const [, time, level = '', caller, said, fields = ''] = consoleLine.exec(text) ?? [];
   if (said !== undefined)
-    return { format: 'zap', message: said, isFatal: fatalLevel.test(level), time, caller, fields };
+    return { format: 'zap', message: said, ...ofLevel(level), time, caller, fields };
   const [, at, letter = '', part, message] = capnslog.exec(text) ?? ofRaft.exec(text) ?? [];
-  if (message !== undefined)
-    return { ...ofText('capnslog', message, fatalLevel.test(letter), at), caller: part };
+  if (message !== undefined) return { ...ofText('capnslog', message, letter, at), caller: part };
   const isOfSystem = program === 'systemd' || program === 'kernel';
-  return ofText(isOfSystem ? 'system' : 'plain', text, ofGo.test(text), undefined);
+  return ofText(isOfSystem ? 'system' : 'plain', text, ofGo.test(text) ? 'fatal' : '', undefined);
 }
+
+const ofLevel = (level: string): Pick<Entry, 'isFatal' | 'isInfo'> => ({
+  isFatal: fatalLevel.test(level),
+  isInfo: infoLevel.test(level),
+});
 
 const ofText = (
   format: Entry['format'],
   message: string,
-  isFatal: boolean,
+  level: string,
   time: string | undefined,
-): Entry => ({ format, message, isFatal, time, caller: undefined, fields: '' });
+): Entry => ({ format, message, ...ofLevel(level), time, caller: undefined, fields: '' });
+
+/** For JSON as etcd prints it. */
+export const beginsAsInfo = (json: string): boolean => json.startsWith('{"level":"info"');
 
 const usualHead =
   /^\{"level":"(?:info|warn)","ts":"([^"]*)",(?:"logger":"[^"]*",)?"caller":"([^"]*)","msg":"([^"\\]*)"/;
@@ -49,6 +59,7 @@ function ofJson(fields: string): Entry {
       format: 'zap',
       message: head[3] ?? '',
       isFatal: false,
+      isInfo: beginsAsInfo(fields),
       time: head[1],
       caller: head[2],
       fields,
@@ -58,7 +69,7 @@ function ofJson(fields: string): Entry {
   return {
     format: 'zap',
     message: fieldOf(fields, 'msg') ?? fieldOf(fields, 'message') ?? '',
-    isFatal: fatalLevel.test(level),
+    ...ofLevel(level),
     time:
       fieldOf(fields, 'ts') ??
       fieldOf(fields, 'time') ??

@@ -1,45 +1,57 @@
 import { basename } from 'node:path';
+import { byStart } from '../../facts/span.ts';
 import type { Identity } from '../events.ts';
-import { type Logs, type MemberLog, memberLog } from '../logs.ts';
+import { type Logs, type MemberLog, memberLog, type Piece } from '../logs.ts';
 import type { ReadSource, Stretch } from './read-source.ts';
 import type { Track } from './track.ts';
 
 /** Who logged the lines without an id in a file that mixes members without a prefix. */
 export const unknownMember = 'an unknown member';
 
+/** Lines from one file. */
+interface Part extends Pick<Track, 'events' | 'activity'> {
+  readonly source: string;
+  /** False if any of several members may have logged them. */
+  readonly isOwn: boolean;
+  readonly hasInfo: boolean;
+}
+
 interface Gathered {
   readonly origin: string;
-  readonly tracks: Track[];
+  readonly parts: Part[];
   readonly identities: Identity[];
   reachesMs: number;
 }
 
 /** Assigns every line to a member. Logs in which no line has an id count as a member for each origin. */
 export function gatherLogs(sources: readonly ReadSource[]): Logs {
-  const all = sources.flatMap(({ stretches, reachesMs = 0 }) =>
-    stretches.filter(({ isCopy }) => !isCopy).map((stretch) => ({ ...stretch, reachesMs })),
+  const all = sources.flatMap(({ name: source, stretches, reachesMs = 0 }) =>
+    stretches.filter(({ isCopy }) => !isCopy).map((stretch) => ({ ...stretch, source, reachesMs })),
   );
   const ownerOf = owners(all);
   const gathered = new Map<string, Gathered>();
   function gather(id: string, origin: string): Gathered {
-    const member = gathered.get(id) ?? { origin, tracks: [], identities: [], reachesMs: 0 };
+    const member = gathered.get(id) ?? { origin, parts: [], identities: [], reachesMs: 0 };
     gathered.set(id, member);
     return member;
   }
   for (const stretch of all) {
-    const { origin, tracks, identities, reachesMs } = stretch;
+    const { origin, tracks, identities, source, hasInfo, reachesMs } = stretch;
+    const partOf = ({ events, activity }: Track, isOwn: boolean): Part => {
+      return { events, activity, source, isOwn, hasInfo };
+    };
     const ids = idsOf(stretch);
     if (ids.length > 1) {
       const shared = tracks.get('');
       // Any of them may have logged such a line, so none of them counts as silent then.
-      const activity = shared ? [{ ...shared, events: [] }] : [];
+      const activity = shared ? [{ ...partOf(shared, false), events: [] }] : [];
       for (const [id, track] of tracks)
-        if (id === '') gather(unknownMember, unknownMember).tracks.push(track);
-        else gather(id, id).tracks.push(track, ...activity);
+        if (id === '') gather(unknownMember, unknownMember).parts.push(partOf(track, false));
+        else gather(id, id).parts.push(partOf(track, true), ...activity);
       continue;
     }
     const member = gather(ownerOf(stretch), origin);
-    member.tracks.push(...tracks.values());
+    for (const track of tracks.values()) member.parts.push(partOf(track, true));
     for (const identity of identities) member.identities.push(identity);
     member.reachesMs = Math.max(member.reachesMs, reachesMs);
   }
@@ -55,7 +67,7 @@ export function gatherLogs(sources: readonly ReadSource[]): Logs {
       ? origin
       : basename(origin);
   const members = [...gathered]
-    .filter(([, { tracks }]) => tracks.some(({ activity }) => activity.length > 0))
+    .filter(([, { parts }]) => parts.some(({ activity }) => activity.length > 0))
     .map(([id, member]) =>
       logOf(id, member, nameIn(member) ?? listedName(id) ?? shortName(member.origin)),
     )
@@ -102,20 +114,41 @@ function namesByUrl(identities: readonly Identity[]): Map<string, string> {
 }
 
 function logOf(id: string, gathered: Gathered, name: string): MemberLog {
-  const { tracks, identities, reachesMs } = gathered;
-  const activity = new Float64Array(tracks.reduce((sum, track) => sum + track.activity.length, 0));
-  let filled = 0;
-  for (const track of tracks) {
-    activity.set(track.activity, filled);
-    filled += track.activity.length;
-  }
+  const { parts, identities, reachesMs } = gathered;
+  const own = parts.filter(({ isOwn }) => isOwn);
+  const activity = activityOf(parts);
   return memberLog({
     id,
     name,
     versions: [...new Set(identities.flatMap(({ version }) => version || []))],
     electionMs: identities.findLast(({ electionMs }) => electionMs)?.electionMs,
     reachesMs,
-    events: tracks.flatMap(({ events }) => events),
-    activity: activity.toSorted(),
+    events: parts.flatMap(({ events }) => events),
+    activity,
+    ownActivity: own.length === parts.length ? activity : activityOf(own),
+    pieces: piecesOf(parts),
+    hasInfo: parts.some(({ hasInfo }) => hasInfo),
   });
+}
+
+function activityOf(parts: readonly Part[]): Float64Array {
+  const activity = new Float64Array(parts.reduce((sum, part) => sum + part.activity.length, 0));
+  let filled = 0;
+  for (const part of parts) {
+    activity.set(part.activity, filled);
+    filled += part.activity.length;
+  }
+  return activity.toSorted();
+}
+
+function piecesOf(parts: readonly Part[]): Piece[] {
+  const pieces = new Map<string, Piece>();
+  for (const { source, activity } of parts) {
+    if (activity.length === 0) continue;
+    const known = pieces.get(source);
+    const startMs = activity.reduce((a, b) => Math.min(a, b), known?.startMs ?? Infinity);
+    const endMs = activity.reduce((a, b) => Math.max(a, b), known?.endMs ?? -Infinity);
+    pieces.set(source, { source, startMs, endMs });
+  }
+  return [...pieces.values()].toSorted(byStart);
 }

@@ -1,6 +1,6 @@
 import { StringDecoder } from 'node:string_decoder';
 import type { Identity } from '../events.ts';
-import { type Entry, entryOf, etcdCaller, fieldOf } from './entry.ts';
+import { beginsAsInfo, type Entry, entryOf, etcdCaller, fieldOf } from './entry.ts';
 import { type Meaning, meaningOf, timeOfTrace } from './messages.ts';
 import { openClock, type Zone } from './times.ts';
 import { addActivity, addStatement, emptyTrack, ownCopy, type Track } from './track.ts';
@@ -21,6 +21,8 @@ export interface Stretch {
   readonly tracks: Map<string, Track>;
   readonly identities: Identity[];
   readonly isCopy: boolean;
+  /** It has a line that `--log-level=warn` leaves out. */
+  hasInfo: boolean;
 }
 
 export interface ReadSource extends Omit<Source, 'chunks'> {
@@ -54,7 +56,9 @@ export async function readSource(
     const tracedMs = timeOfTrace(printed);
     if (tracedMs !== undefined) {
       etcdLines += 1;
-      addActivity(trackOf(sorter.stretchFor(owner, tracedMs, undefined), ''), tracedMs);
+      const traced = sorter.stretchFor(owner, tracedMs, undefined);
+      addActivity(trackOf(traced, ''), tracedMs);
+      traced.hasInfo ||= beginsAsInfo(printed);
       return;
     }
     const unwrapped = unwrap(printed);
@@ -72,6 +76,7 @@ export async function readSource(
     if (isOwn) {
       etcdLines += 1;
       addActivity(track, atMs);
+      stretch.hasInfo ||= showsInfoLevel(entry, meaning);
     }
     if (meaning?.identity) stretch.identities.push(structuredClone(meaning.identity));
     if (meaning?.statement)
@@ -120,6 +125,12 @@ function isOfEtcd(
   }
 }
 
+/** In the journal, lines of 3.4 have no level, and only their message tells. Flags are logged before the level is set. */
+const showsInfoLevel = ({ format, isInfo, caller }: Entry, meaning: Meaning | undefined): boolean =>
+  format === 'plain'
+    ? ['start', 'leader', 'compacted'].includes(meaning?.statement?.kind ?? '')
+    : isInfo && !/^(?:pkg\/)?flags\b/.test(caller ?? '');
+
 /** A few messages have the id as a decimal number. */
 function idIn({ fields }: Entry): string {
   const id = fieldOf(fields, 'local-member-id') ?? '';
@@ -142,7 +153,13 @@ function openSorter() {
   const stretches: Stretch[] = [];
   const origins = new Map<string, { stretch: Stretch; lastMs: number; direction: number }>();
   function begin(origin: string, isCopy = false): Stretch {
-    const stretch = { origin: ownCopy(origin), tracks: new Map(), identities: [], isCopy };
+    const stretch = {
+      origin: ownCopy(origin),
+      tracks: new Map(),
+      identities: [],
+      isCopy,
+      hasInfo: false,
+    };
     stretches.push(stretch);
     return stretch;
   }
