@@ -10,39 +10,45 @@ const quotaBytes = 8 * mebibyte;
 const keysPerRequest = 1000;
 
 /** A little longer than the 5 s after which etcd gives up a silent connection. */
-const hold = ({ load, random }: drill.Stage): Promise<void> =>
-  load.run(5500 + random.integer(3000));
+const linkTimeoutMs = 5500;
+/** An election, and the seconds in which members show how they cope. */
+const slowdownMs = 4500;
 
 const held =
-  (make: (member: drill.Member, others: drill.Member[]) => drill.Fault): Action =>
+  (leastMs: number, make: (member: drill.Member, others: drill.Member[]) => drill.Fault): Action =>
   async (stage, member) => {
     await using _ = await stage.cluster.inject(make(member, stage.cluster.except(member)));
-    await hold(stage);
+    await stage.load.run(leastMs + stage.random.integer(500));
   };
 
 const downBriefly =
   (down: 'kill' | 'stop'): Action =>
   async ({ load, random }, member) => {
     await member[down]();
-    await load.run(2500 + random.integer(2000));
+    await load.run(2500 + random.integer(500));
     await member.start();
   };
 
+/** A last round of runs that is not whole leaves out the later ones, so the slowest come last. */
 const actions = {
-  none: hold,
-  'slow-disk': held((member) => drill.diskThrottle(member, { iops: 3 })),
-  'stalled-disk': held((member) => drill.diskStall(member)),
-  frozen: held((member) => drill.pause([member])),
-  'cut-link': held((member, others) => drill.partition([member], others, { heal: 'natural' })),
+  none: ({ load }) => load.run(slowdownMs),
+  'cpu-quota': held(slowdownMs, (member) => drill.cpuQuota(member, { percent: 1 })),
+  delay: held(slowdownMs, (member, others) => drill.delay([member], others, { delay: '400ms' })),
+  'slow-disk': held(slowdownMs, (member) => drill.diskThrottle(member, { iops: 3 })),
+  'stalled-disk': held(slowdownMs, (member) => drill.diskStall(member)),
+  frozen: held(linkTimeoutMs, (member) => drill.pause([member])),
+  'cut-link': held(linkTimeoutMs, (member, others) =>
+    drill.partition([member], others, { heal: 'natural' }),
+  ),
   crash: downBriefly('kill'),
   stopped: downBriefly('stop'),
   'full-disk': fillDisk,
   quota: (stage, member) => write(stage, member, 2 * quotaBytes),
   'damaged-data': damageLog,
   certificates: expireCertificate,
-  clocks: skewClock,
   defragmentation: defragment,
   'large-requests': readEverything,
+  clocks: skewClock,
 } satisfies Record<string, Action>;
 
 export type Injected = keyof typeof actions;
@@ -128,7 +134,7 @@ async function expireCertificate(stage: drill.Stage, member: drill.Member): Prom
 /** Members compare their clocks 5 s after their start, and then every 30 s. */
 async function skewClock(stage: drill.Stage, member: drill.Member): Promise<void> {
   const { cluster, load, random, nowMs } = stage;
-  const by = 1000 * (3 + random.integer(120));
+  const by = 1000 * (5 + random.integer(120));
   const direction = random.integer(2) === 0 ? 'ahead' : 'behind';
   await using _ = await cluster.inject(drill.clockSkew(member, { by, direction }));
   const wereCompared = (): boolean =>

@@ -38,8 +38,8 @@ export function recordedFolder({ output }: PlannedRun): string | undefined {
   return isComplete ? join(output, dirname(journal)) : undefined;
 }
 
-/** Performs the run, and returns what drill printed. */
-export async function record(run: PlannedRun): Promise<string> {
+/** Performs the run, and returns what drill printed. `onOver` is called when only its containers are left to remove. */
+export async function record(run: PlannedRun, onOver: () => void): Promise<string> {
   const { cause, target, etcd, seed, output } = run;
   rmSync(output, { recursive: true, force: true });
   await using started = startDrill([
@@ -53,9 +53,10 @@ export async function record(run: PlannedRun): Promise<string> {
     '--reporter=terminal',
     '--timeout=2m',
   ]);
-  while (started.running() && recordedFolder(run) === undefined) await pause(200);
+  while (started.running() && recordedFolder(run) === undefined) await pause(100);
   // The final state does not matter here, and reading it from a broken cluster takes 20 s.
   if (started.running()) started.signal('SIGINT');
+  onOver();
   const { stdout, stderr } = await started.ended;
   return `${stdout}\n${stderr}`;
 }

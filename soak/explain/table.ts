@@ -1,4 +1,4 @@
-import type { Judged } from './judge.ts';
+import type { JudgedTwice } from './judge.ts';
 import { injectable } from './one-cause.ts';
 
 const headings = [
@@ -10,10 +10,12 @@ const headings = [
   'no incident',
   'cost an election or a member',
   'right among these',
+  'right without starts',
+  'wrong without starts',
 ];
 
 /** The results by cause in Markdown, and whether they meet the targets. */
-export function summarize(all: readonly Judged[]): {
+export function summarize(all: readonly JudgedTwice[]): {
   readonly text: string;
   readonly isMet: boolean;
 } {
@@ -39,15 +41,18 @@ export function summarize(all: readonly Judged[]): {
   return { text, isMet: right >= 85 && wrong <= 2 && alarms === 0 };
 }
 
-const having = (runs: readonly Judged[], outcome: Judged['outcome']): number =>
+const having = (runs: readonly JudgedTwice[], outcome: JudgedTwice['outcome']): number =>
   runs.filter((run) => run.outcome === outcome).length;
 
 const percent = (part: number, whole: number): number => (100 * part) / Math.max(1, whole);
 
-function countsOf(runs: readonly Judged[]): number[] {
+function countsOf(runs: readonly JudgedTwice[]): number[] {
   const costly = runs.filter(({ isCostly }) => isCostly);
   const outcomes = (['right', 'wrong', 'no cause', 'no incident'] as const).map((outcome) =>
     having(runs, outcome),
   );
-  return [runs.length, ...outcomes, costly.length, having(costly, 'right')];
+  const withoutStarts = (['right', 'wrong'] as const).map(
+    (outcome) => runs.filter((run) => run.withoutStarts === outcome).length,
+  );
+  return [runs.length, ...outcomes, costly.length, having(costly, 'right'), ...withoutStarts];
 }
