@@ -75,8 +75,9 @@ function leftToScript({ runner, invocation, peerUrls }: MemberDescription): stri
 function refuseComputed({ name, invocation }: MemberDescription, settings: readonly string[]) {
   const computed = invocation.isLiteral ? undefined : settings.find((each) => /[$`]/.test(each));
   if (computed === undefined) return;
+  const setting = `the \`--${nameIn(computed)}\``;
   throw new DrillError(
-    `drill cannot tell the \`--${nameIn(computed)}\` with which ${name} starts, because a shell computes it. Write its value into the unit, manifest or container.`,
+    `drill cannot tell ${setting} with which ${name} starts, because a shell computes it. Write its value into the unit, manifest or container.`,
   );
 }
 
