@@ -19,6 +19,7 @@ export async function startMember(
   etcd: string,
   dataDir: string,
   { client: address, peer }: Addresses,
+  otherFlags: Readonly<Record<string, number>> = {},
 ): Promise<Member> {
   const flags = {
     name: 'm1',
@@ -32,6 +33,7 @@ export async function startMember(
     // A start replays the log since the last snapshot, which takes memory.
     'snapshot-count': 100,
     'snapshot-catchup-entries': 100,
+    ...otherFlags,
   };
   const words = Object.entries(flags).map(([name, value]) => `--${name}=${value}`);
   const running = execa(etcd, words, { stdio: 'ignore', reject: false });
