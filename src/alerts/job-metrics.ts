@@ -22,7 +22,10 @@ export interface JobEnd {
 export function jobMetrics(end: JobEnd, before = ''): string {
   const lines = before.split('\n').filter((line) => line.trim() !== '');
   const gauges = gaugesOf(end, new Set(lines.map(metricIn)));
-  const kept = lines.filter((line) => gauges.every(({ metric }) => metric !== metricIn(line)));
+  const replaced = new Set(gauges.map(({ metric }) => metric));
+  // After a return to plain backups, the last time of a follower would keep its alert firing.
+  if (end.success) replaced.add(`drill_${end.job}_${currentName}`);
+  const kept = lines.filter((line) => !replaced.has(metricIn(line)));
   const fresh = gauges.flatMap(({ metric, help, value }) => [
     `# HELP ${metric} ${help}`,
     `# TYPE ${metric} gauge`,
@@ -30,6 +33,8 @@ export function jobMetrics(end: JobEnd, before = ''): string {
   ]);
   return [...kept, ...fresh, ''].join('\n');
 }
+
+const currentName = 'current_timestamp_seconds';
 
 const metricIn = (line: string): string => /^(?:# \w+ )?(\w+)/.exec(line)?.[1] ?? '';
 
@@ -45,15 +50,15 @@ function gaugesOf({ job, exitCode, success, currentMs }: JobEnd, known: Readonly
     `When the last successful ${job} ended; 0 if there was none.`,
     Math.floor((success?.endedMs ?? 0) / 1000),
   );
+  const help = 'The saved changes have every write that was acknowledged before this time.';
+  const current =
+    currentMs === undefined ? [] : [gauge(currentName, help, Math.floor(currentMs / 1000))];
   // Without the 0, a job that never worked would hide behind the jobs of other clusters.
-  if (success === undefined) return known.has(time.metric) ? [code] : [time, code];
+  if (success === undefined) return [...(known.has(time.metric) ? [] : [time]), ...current, code];
   const seconds = Math.round(success.durationMs) / 1000;
-  const current = 'The saved changes have every write that was acknowledged before this time.';
   return [
     time,
-    ...(currentMs === undefined
-      ? []
-      : [gauge('current_timestamp_seconds', current, Math.floor(currentMs / 1000))]),
+    ...current,
     gauge('duration_seconds', `How long the last successful ${job} took.`, seconds),
     gauge('size_bytes', 'Size of its snapshot.', success.sizeBytes),
     gauge('revision', 'Revision of its snapshot.', success.revision),

@@ -220,7 +220,7 @@ test('a compaction, new users and an emptied cluster each begin a chain, and the
     stderr: expect.stringContaining('No older backup was removed'),
   });
   await etcdctl('put', 'new', 'life');
-  expect((await catchUp()).exitCode).toBe(0);
+  expect((await catchUp()).exitCode).toBe(1);
   expect(await gaps()).toEqual(['first', 'compacted', 'users', 'other-history']);
   const prepare = ['restore', folder, '--prepare', join(root, 'prepared.db')];
   const refused = await drillHere(prepare);

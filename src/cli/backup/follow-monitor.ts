@@ -1,11 +1,18 @@
 import { hostname } from 'node:os';
-import type { FollowEvent } from '../../backup/continuous/follow/follow-event.ts';
+import type { Position } from '../../backup/continuous/files/header.ts';
 import { timeText } from '../../backup/continuous/moment/spans.ts';
+import type { Manifest } from '../../backup/take/manifest.ts';
 import { exitCode, ifForUser } from '../../lib/errors.ts';
 import { warnings } from '../screen.ts';
 import { notify, readWebhook, type UnattendedFlags, writeMetrics } from './unattended.ts';
 
-type Saved = Omit<Extract<FollowEvent, { event: 'saved' }>, 'event'>;
+/** How the full backups went. */
+interface Outcome {
+  /** Of the last one. */
+  readonly exitCode: number;
+  /** The last one that succeeded. */
+  readonly good?: Manifest;
+}
 
 const lookEveryMs = 5000;
 /** Longer than an election, a restart or a change of member takes. */
@@ -14,7 +21,8 @@ const behindAfterMs = 60_000;
 /** Tells the log, the metrics file and the webhook how a follower is doing. A failure of these never stops it. */
 export function openMonitor(flags: UnattendedFlags, isOnce: boolean) {
   const startedMs = Date.now();
-  let saved: Saved | undefined;
+  let saved: Position | undefined;
+  let outcome: Outcome = { exitCode: exitCode.held };
   let isBehind = false;
   let metricsProblem: string | undefined;
   let sending = Promise.resolve();
@@ -28,13 +36,13 @@ export function openMonitor(flags: UnattendedFlags, isOnce: boolean) {
   };
   const look = (): void => {
     if (saved === undefined) return;
-    const { currentMs } = saved.position;
+    const { currentMs } = saved;
     const wasBehind = isBehind;
     isBehind = Date.now() - Math.max(currentMs, startedMs) > behindAfterMs;
     if (isBehind && !wasBehind && !isOnce)
       alarm(`The folder is behind: it has every write only up to ${timeText(currentMs)}.`);
     if (wasBehind && !isBehind && !isOnce) alarm('The folder is current again.');
-    const problem = tryMetrics(flags, saved);
+    const problem = tryMetrics(flags, outcome, currentMs);
     if (problem !== undefined && problem !== metricsProblem && !isOnce) alarm(problem);
     metricsProblem = problem;
   };
@@ -49,7 +57,9 @@ export function openMonitor(flags: UnattendedFlags, isOnce: boolean) {
     warn,
     alarm,
     look,
-    note: (latest: Saved): void => void (saved = latest),
+    note: (latest: Position): void => void (saved = latest),
+    succeeded: (good: Manifest): void => void (outcome = { exitCode: exitCode.held, good }),
+    failed: (code: number): void => void (outcome = { ...outcome, exitCode: code }),
     async [Symbol.asyncDispose](): Promise<void> {
       clearInterval(looking);
       look();
@@ -58,21 +68,24 @@ export function openMonitor(flags: UnattendedFlags, isOnce: boolean) {
   };
 }
 
-/** Returns why they could not be written. The last success is that of the newest full backup. */
-function tryMetrics({ 'metrics-file': file }: UnattendedFlags, { position, base }: Saved) {
+/** Returns why they could not be written. */
+function tryMetrics(
+  { 'metrics-file': file }: UnattendedFlags,
+  outcome: Outcome,
+  currentMs: number,
+) {
   if (file === undefined) return undefined;
-  const endedMs = Date.parse(base.verifiedAt);
-  const success = { ...base, endedMs, durationMs: endedMs - Date.parse(base.takenAt) };
+  const success = outcome.good && successOf(outcome.good);
   try {
-    writeMetrics(file, {
-      job: 'backup',
-      exitCode: exitCode.held,
-      success,
-      currentMs: position.currentMs,
-    });
+    writeMetrics(file, { job: 'backup', exitCode: outcome.exitCode, success, currentMs });
     return undefined;
   } catch (error) {
     // Without the name of the temporary file, which differs each time.
     return ifForUser(error).message.replaceAll(/\.prom\.[\da-f-]+/g, '.prom');
   }
+}
+
+function successOf({ takenAt, verifiedAt, sizeBytes, revision }: Manifest) {
+  const endedMs = Date.parse(verifiedAt);
+  return { sizeBytes, revision, endedMs, durationMs: endedMs - Date.parse(takenAt) };
 }

@@ -38,6 +38,6 @@ function newerText({ chain, position }: Moment, { chains }: Catalog): string {
   if (newest !== chain)
     return `The folder has ${later} before a gap, and goes on up to ${timeText(endOf(newest).end.currentMs)}.`;
   return end.revision === position.revision
-    ? 'The folder has nothing newer.'
+    ? 'No later change is saved.'
     : `The folder has ${later}, up to ${timeText(end.currentMs)}.`;
 }

@@ -3,8 +3,8 @@ import { basename, dirname } from 'node:path';
 import { type Catalog, readCatalog } from '../../backup/continuous/files/chains.ts';
 import { findMoment, type Moment } from '../../backup/continuous/moment/find-moment.ts';
 import { newerBackup } from '../../backup/continuous/moment/newer-backup.ts';
-import { placeText } from '../../backup/continuous/moment/spans.ts';
-import { readUntil } from '../../backup/continuous/moment/until.ts';
+import { placeText, timeText } from '../../backup/continuous/moment/spans.ts';
+import { readUntil, type Until } from '../../backup/continuous/moment/until.ts';
 import { DrillError } from '../../lib/errors.ts';
 import { warnings } from '../screen.ts';
 import type { MomentFlags } from './moment-flags.ts';
@@ -29,10 +29,24 @@ export async function namedMoment(
     );
   }
   const newer = wanted === undefined ? await newerBackup(catalog) : undefined;
-  if (newer === undefined)
-    return { ...findMoment(catalog, wanted, isFolder ? undefined : path), catalog };
+  if (newer === undefined) {
+    const moment = findMoment(catalog, wanted, isFolder ? undefined : path);
+    warnIfEarlier(moment, wanted);
+    return { ...moment, catalog };
+  }
   warnings.write(
     `drill: Warning: ${basename(newer.path)} is newer than the saved changes, which end at ${placeText(newer.end)}. drill uses them only with \`--until\`.\n`,
   );
   return undefined;
+}
+
+const usualLagMs = 60_000;
+
+/** A follower that catches up does not learn when the revisions were written. */
+function warnIfEarlier({ position }: Moment, until: Until | undefined): void {
+  if (until === undefined || !('timeMs' in until)) return;
+  if (until.timeMs - position.currentMs <= usualLagMs) return;
+  warnings.write(
+    `drill: Warning: The saved changes were not current at ${timeText(until.timeMs)}, so drill uses ${placeText(position)}. To get later writes, name a revision with \`--until\`.\n`,
+  );
 }

@@ -14,6 +14,8 @@ interface Reported extends Backup {
   readonly earlier?: readonly KeptBackup[];
 }
 
+type Judged = Pick<Reported, 'manifest' | 'earlier' | 'downgradeTo' | 'orphanedKeys'>;
+
 /** Prints the new backup even if removing old ones fails. JSON is one document, with what was removed. */
 export async function reportAndRotate(
   backup: Reported,
@@ -62,7 +64,7 @@ const staleLine = (count: number): string =>
   `  WARNING: the database has ${amount(count, 'member')} that the cluster does not list. Unless that was a removal just now, etcd 3.7 counts such members for the quorum after a restart. ${restoreAgain}.`;
 
 /** Older backups stay, because one of them may be the last good copy. */
-function requireSound(backup: Reported): void {
+export function requireSound(backup: Judged): void {
   const flaws = [...wentBack(backup), ...flawsOf(backup, backup.manifest)];
   if (flaws.length > 0)
     throw new DrillError([nothingRemoved, ...flaws].join('\n  '), exitCode.violated);
@@ -75,7 +77,7 @@ function requireSound(backup: Reported): void {
 }
 
 /** A survivor may only lag. */
-function wentBack({ manifest, earlier = [] }: Reported): string[] {
+function wentBack({ manifest, earlier = [] }: Judged): string[] {
   const ahead = lastAhead(earlier, manifest, Date.now());
   if (ahead === undefined || manifest.survivor) return [];
   return [

@@ -41,7 +41,7 @@ function requireWhole({ problems }: VerifiedChanges): void {
   throw new DrillError(
     [
       ...problems,
-      'Copy these files again. If they are lost, take a full backup, and check the disk.',
+      'Copy these files again. If they are lost, check the disk, move any damaged full backup out of the folder, and restart `drill backup --follow`. It takes a full backup if the newest moment needs one.',
     ].join('\n'),
   );
 }

@@ -108,6 +108,19 @@ test('a follower fetches what follows damage in the last file again', async () =
   expect(read(await catalog())).toEqual({ keys: all, end: expect.anything() });
 });
 
+test('nothing is built on a damaged file before the last one', async () => {
+  const { resume, begin, save, catalog } = await changesFolder();
+  const writer = await begin();
+  await save(writer, 3600, ['a']);
+  await save(writer, 7200, ['b']);
+  expect(await resume(expect.unreachable)).toBeDefined();
+  const path = (await catalog()).chains[0]?.files[1]?.path ?? '';
+  truncateSync(path, readFileSync(path).length - 3);
+  const warned: string[] = [];
+  expect(await resume((message) => warned.push(message))).toBeUndefined();
+  expect(warned).toEqual([expect.stringContaining(`${path} is damaged`)]);
+});
+
 test('a block that is there twice is damage', async () => {
   const { catalog, path, bytes } = await threeBlocks();
   appendFileSync(path, bytes.subarray(12 + bytes.readUInt32BE(0)));

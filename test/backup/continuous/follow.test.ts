@@ -1,7 +1,8 @@
-import { readFileSync } from 'node:fs';
+import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { create, fromBinary, toBinary } from '@bufbuild/protobuf';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { jobMetrics } from '../../../src/alerts/job-metrics.ts';
 import { readToEnd } from '../../../src/backup/continuous/files/read-changes.ts';
 import { followAny } from '../../../src/backup/continuous/follow/follow-any.ts';
 import { follow } from '../../../src/backup/continuous/follow/follow.ts';
@@ -9,7 +10,9 @@ import { isFullBackupDue } from '../../../src/backup/continuous/follow/full-back
 import { openMembers } from '../../../src/backup/continuous/follow/members.ts';
 import { openMonitor } from '../../../src/cli/backup/follow-monitor.ts';
 import * as proto from '../../../src/etcd/proto/etcd_pb.js';
+import type { Manifest } from '../../../src/backup/take/manifest.ts';
 import { add, changesFolder, eventAt, type Write } from '../../fixtures/changes/folder.ts';
+import { drillHere } from '../../fixtures/drill.ts';
 import { answer, type FakeAnswer, startFakeEtcd } from '../../fixtures/fake-etcd.ts';
 import { written } from '../../fixtures/snapshots.ts';
 import { startWebhook } from '../../fixtures/webhook.ts';
@@ -28,9 +31,11 @@ interface Member {
 
 const history = { 101: ['a'], 102: ['b', '-a'], 103: [{ key: 'c', lease: 5n }] };
 
-async function chainAnd(...members: readonly Member[]) {
+const chainAnd = (...members: readonly Member[]) => chainFrom({}, members);
+
+async function chainFrom(base: Partial<Manifest>, members: readonly Member[]) {
   const place = await changesFolder({ hasClock: false });
-  const chain = await place.begin('first', { revision: 100 });
+  const chain = await place.begin('first', { revision: 100, ...base });
   add(chain, 'a');
   await chain.flush();
   const { keys } = chain.received;
@@ -148,6 +153,64 @@ test('a silent watch is not taken for a current folder, and a second follower is
   expect((await first)?.currentMs).toBe(chain.saved.currentMs);
 });
 
+test.each(['full backup', 'changes'])(
+  'a follower that loses its %s claims no more freshness, and tries a full backup with new certificates',
+  async (what) => {
+    const { chain, request, folder } = await chainAnd({});
+    const lost = join(folder, what === 'changes' ? what : chain.base.file);
+    const stop = new AbortController();
+    const now = performance.now.bind(performance);
+    const clock = vi.spyOn(performance, 'now');
+    onTestFinished(() => clock.mockRestore());
+    let told: string[] = [];
+    let reads = 0;
+    let isRemoved = false;
+    const end = await follow({
+      ...request,
+      isOnce: false,
+      signal: AbortSignal.any([stop.signal, AbortSignal.timeout(20_000)]),
+      readTargets() {
+        if ((reads += 1) > 1) stop.abort();
+        return request.readTargets();
+      },
+      tell(each) {
+        told.push(each.event === 'warning' ? each.message : each.event);
+        if (isRemoved || each.event !== 'saved' || each.position.revision < 103) return;
+        rmSync(lost, { recursive: true });
+        clock.mockImplementation(() => now() + 61_000);
+        [told, isRemoved] = [[], true];
+      },
+    });
+    expect([end, reads]).toEqual([undefined, 2]);
+    expect(told).toContainEqual(expect.stringContaining(lost));
+    expect(told).not.toContain('saved');
+  },
+);
+
+test.each([
+  [{}, 0],
+  [{ differingMembers: ['m2'] }, 1],
+])('after a full backup with %j, `--incremental` exits %i', async (flaw, code) => {
+  const { request, folder } = await chainFrom(flaw, [{}]);
+  const file = join(folder, 'etcd.prom');
+  const endpoints = (await request.readTargets()).map(({ address }) => address).join();
+  const words = ['--to', folder, '--endpoints', endpoints, '--metrics-file', file];
+  const { exitCode, stderr } = await drillHere(['backup', '--incremental', ...words]);
+  expect(exitCode, stderr).toBe(code);
+  const metrics = readFileSync(file, 'utf8');
+  expect(metrics).toContain(`exit_code{name="etcd"} ${code}\n`);
+  expect(metrics).toContain('current_timestamp_seconds{');
+  expect(metrics.includes('last_success_timestamp_seconds{name="etcd"} 0\n')).toBe(code === 1);
+});
+
+test('only a plain backup that succeeds removes the metric of a follower', () => {
+  const job = { job: 'backup', name: 'etcd', exitCode: 0 } as const;
+  const followed = jobMetrics({ ...job, currentMs: 5000 });
+  const success = { endedMs: 9000, durationMs: 1, sizeBytes: 1, revision: 1 };
+  expect(jobMetrics({ ...job, exitCode: 3 }, followed)).toContain('current_timestamp');
+  expect(jobMetrics({ ...job, success }, followed)).not.toContain('current_timestamp');
+});
+
 test('etcd 3.4 is refused before the request that would end it', async () => {
   const { request, calls } = await chainAnd({ version: '3.4.23' });
   const following = follow({
@@ -183,7 +246,7 @@ test.each([
 );
 
 test('the webhook hears once that the folder is behind, and the metric shows since when', async () => {
-  const { folder, backUp } = await changesFolder();
+  const { folder } = await changesFolder();
   await using webhook = await startWebhook();
   const quiet = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
   onTestFinished(() => quiet.mockRestore());
@@ -191,14 +254,11 @@ test('the webhook hears once that the folder is behind, and the metric shows sin
     'metrics-file': join(folder, 'etcd.prom'),
     'webhook-file': written(folder, webhook.url, 'hook'),
   };
-  const [base, startedMs] = [backUp().manifest, Date.now()];
+  const startedMs = Date.now();
   const monitor = openMonitor(flags, false);
   const look = (seconds: number, currentSeconds: number): void => {
     vi.setSystemTime(startedMs + 1000 * seconds);
-    monitor.note({
-      base,
-      position: { revision: 1, keys: 0, seenMs: 0, currentMs: startedMs + 1000 * currentSeconds },
-    });
+    monitor.note({ revision: 1, keys: 0, seenMs: 0, currentMs: startedMs + 1000 * currentSeconds });
     monitor.look();
   };
   for (const seconds of [60, 70, 80]) look(seconds, 5);

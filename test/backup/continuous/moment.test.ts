@@ -7,6 +7,7 @@ import { countDiffering } from '../../../src/backup/continuous/moment/prove-chan
 import { surveyChanges } from '../../../src/backup/continuous/moment/survey.ts';
 import { readUntil } from '../../../src/backup/continuous/moment/until.ts';
 import { storedPages } from '../../../src/backup/snapshot/stored-keys.ts';
+import { namedMoment } from '../../../src/cli/backup/name-moment.ts';
 import { changesFolder, names, noon } from '../../fixtures/changes/folder.ts';
 import { drillHere } from '../../fixtures/drill.ts';
 import { changed, goldenSnapshot, written } from '../../fixtures/snapshots.ts';
@@ -49,12 +50,12 @@ describe('a moment', () => {
     [at(10), 102],
     [at(19), 102],
     [at(60), 200],
-    [at(9999), 201],
+    [at(70), 201],
   ])('%j is revision %i', async (until, revision) => {
     expect(findMoment((await withGap()).read, until).position.revision).toBe(revision);
   });
 
-  test.each([{ revision: 99 }, { revision: 104 }, { revision: 202 }, at(-1), at(21)])(
+  test.each([{ revision: 99 }, { revision: 104 }, { revision: 202 }, at(-1), at(21), at(71)])(
     '%j is outside, and no other is taken for it',
     async (until) => {
       const { read } = await withGap();
@@ -105,6 +106,38 @@ describe('a moment', () => {
     expect(() => findMoment(damaged)).toThrow(why);
     expect(() => findMoment(damaged)).toThrow(`(\`--until ${revision}\`). Add that flag`);
   });
+
+  test('after the end of the changes is refused, with the name of a later full backup', async () => {
+    const { backUp, catalog } = await withGap();
+    vi.setSystemTime(at(9000).timeMs);
+    const { path } = backUp({ revision: 300 });
+    const read = await catalog();
+    expect(() => findMoment(read, at(8000))).toThrow(
+      `Full backups go on after them, up to ${path}.`,
+    );
+  });
+
+  test('is not displaced by a later backup with a lower revision, but in doubt', async () => {
+    const { folder, backUp, catalog } = await withGap();
+    vi.setSystemTime(at(99).timeMs);
+    const { manifest } = backUp({ revision: 200 });
+    expect((await namedMoment(folder, {}))?.position.revision).toBe(201);
+    const read = await catalog();
+    expect(await doubtsAbout(findMoment(read), read, [])).toEqual([
+      { code: 'later-backup', text: expect.stringContaining(manifest.file) },
+    ]);
+  });
+
+  test.each([{ lostKeys: 1 }, { orphanedKeys: 1 }])(
+    'whose full backup has %j is in doubt, and meets the other guards',
+    async (flaw) => {
+      const { begin, catalog } = await changesFolder();
+      await begin('first', flaw);
+      const read = await catalog();
+      const doubts = await doubtsAbout(findMoment(read), read, ['8']);
+      expect(doubts.map(({ code }) => code)).toEqual(['not-whole', 'other-cluster']);
+    },
+  );
 
   test('of another cluster is in doubt', async () => {
     const { read } = await withGap();
@@ -250,8 +283,22 @@ describe('the commands', () => {
     );
   });
 
+  test('a time at which the changes were far behind gets a warning', async () => {
+    const { folder, begin, save } = await changesFolder();
+    await save(await begin(), 600, ['a']);
+    const { stderr } = await drillHere([
+      'backup',
+      'verify',
+      folder,
+      '--until',
+      '2026-01-09 12:05Z',
+    ]);
+    expect(stderr).toContain('The saved changes were not current at 2026-01-09 12:05:00 UTC');
+  });
+
   test('a full backup from after the changes is the newest one', async () => {
-    const { folder, backUp } = await followed();
+    const { folder, begin, backUp } = await changesFolder();
+    await begin();
     vi.setSystemTime(at(99).timeMs);
     const { path } = backUp();
     const { exitCode, stdout, stderr } = await drillHere(['backup', 'verify', folder]);

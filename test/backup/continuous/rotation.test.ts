@@ -1,8 +1,11 @@
+import { readFileSync, writeFileSync } from 'node:fs';
 import { expect, test, vi } from 'vitest';
 import { findMoment } from '../../../src/backup/continuous/moment/find-moment.ts';
 import { verifyChanges } from '../../../src/backup/continuous/moment/verify-changes.ts';
 import { removable } from '../../../src/backup/continuous/files/retention.ts';
 import { type Retention, rotate } from '../../../src/backup/take/rotate.ts';
+import { requireRoom } from '../../../src/backup/continuous/follow/room.ts';
+import { rotateByBase } from '../../../src/cli/backup/newest-base.ts';
 import { changesFolder, noon } from '../../fixtures/changes/folder.ts';
 
 const daySeconds = 86_400;
@@ -69,4 +72,21 @@ test('the file with the changes that arrived during a kept backup stays', async 
   const old = removable(dated, backups, noon + dayMs);
   expect(old.backups.map(({ manifest }) => manifest.revision)).toEqual([100]);
   expect(old.files.map(({ last }) => last)).toEqual([101]);
+});
+
+test('expired backups go when room is lacking, and only then', async () => {
+  const { folder, days } = await fiveDays();
+  const room = { folder, makeRoom: () => rotateByBase(folder, { last: 2 }, expect.unreachable) };
+  await requireRoom(room, { sizeBytes: 0 });
+  expect(await days()).toHaveLength(5);
+  await expect(requireRoom(room, { sizeBytes: 2 ** 60 })).rejects.toThrow('Make room there');
+  expect(await days()).toEqual([3, 4]);
+});
+
+test('no room is made if the newest full backup is damaged', async () => {
+  const { folder, days, catalog } = await fiveDays();
+  const path = (await catalog()).chains[0]?.bases.at(-1)?.path ?? '';
+  writeFileSync(path, readFileSync(path).fill(1, 9000, 9100));
+  await expect(rotateByBase(folder, { last: 1 }, expect.unreachable)).rejects.toThrow(path);
+  expect(await days()).toHaveLength(5);
 });

@@ -3,7 +3,7 @@ import { readAuth, readClusterState } from '../../snapshot/cluster-state.ts';
 import { revisions } from '../../snapshot/revisions.ts';
 import { openSnapshotFile } from '../../snapshot/snapshot-file.ts';
 import type { Taken } from '../../take/manifest.ts';
-import { type Catalog, lastFileOf } from '../files/chains.ts';
+import { type Catalog, filesAfter, lastFileOf } from '../files/chains.ts';
 import { digestOf, leasesIn } from '../files/events.ts';
 import type { GapReason } from '../files/header.ts';
 import { readToEnd } from '../files/read-changes.ts';
@@ -13,7 +13,8 @@ import type { ChainEnd } from './chain-writer.ts';
 
 /**
  * Where the newest chain of a folder ends; undefined if nothing can be built on it. A torn or damaged end of its last file
- * stays as it is: the next file begins before it, and etcd sends those revisions again.
+ * stays as it is: the next file begins before it, and etcd sends those revisions again. Damage to an earlier file
+ * since the last full backup cannot be bridged.
  */
 export function endOfFolder(
   { chains, newestName }: Catalog,
@@ -24,6 +25,13 @@ export function endOfFolder(
   if (chain === undefined || base === undefined) return undefined;
   const file = lastFileOf(chain);
   if (file.name !== newestName || file.header.backup.file !== base.manifest.file) return undefined;
+  const needed = filesAfter(chain, base.manifest.revision);
+  for (const finished of needed.slice(0, -1)) {
+    const broken = readToEnd([finished]).damage;
+    if (broken === undefined) continue;
+    warn(broken.message);
+    return undefined;
+  }
   let last: readonly SentEvent[] | undefined;
   const [used, known] = [new Set<bigint>(), new Set<bigint>()];
   const { end, damage } = readToEnd([file], ({ events, leases }) => {
@@ -40,6 +48,7 @@ export function endOfFolder(
     digest: last ? digestOf(last) : file.header.digest,
     auth: file.header.auth,
     base: base.manifest,
+    files: needed.map(({ name, header }) => ({ name, revision: header.revision })),
     changedBytes: chain.files.slice(base.since).reduce((sum, each) => sum + each.sizeBytes, 0),
     unknownLeases: [...used].filter((id) => !known.has(id)),
   };
@@ -63,6 +72,7 @@ export function endOfBackup({ path, manifest }: Taken, reason: GapReason): Chain
     digest: digestOf(last.toReversed()),
     auth: readAuth(file),
     base: manifest,
+    files: [],
     changedBytes: 0,
     unknownLeases: [],
   };

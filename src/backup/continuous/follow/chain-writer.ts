@@ -11,6 +11,8 @@ export interface ChainEnd extends Pick<Header, 'digest' | 'auth' | 'previous' | 
   readonly position: Position;
   /** Of the newest full backup. */
   readonly base: Manifest;
+  /** The files with the changes since that backup, and the revision after which each begins. */
+  readonly files: readonly { readonly name: string; readonly revision: number }[];
   /** The size of the changes since that backup. */
   readonly changedBytes: number;
   /** Leases of saved keys whose time to live was not saved yet. */
@@ -43,6 +45,7 @@ export class ChainWriter implements AsyncDisposable {
   #link: Pick<Header, 'previous' | 'reason'>;
   #newestName: string | undefined;
   #base: Manifest;
+  #files: ChainEnd['files'];
   #changedBytes: number;
   #file: GrowingFile | undefined;
   /** Each file has the time to live of the leases that it uses. */
@@ -63,6 +66,7 @@ export class ChainWriter implements AsyncDisposable {
     this.#link = { previous, reason };
     this.#newestName = newestName;
     this.#base = end.base;
+    this.#files = end.files;
     this.#changedBytes = end.changedBytes;
     this.#received = this.#written = { ...position, digest: () => digest };
     this.#saved = this.#written;
@@ -78,6 +82,10 @@ export class ChainWriter implements AsyncDisposable {
   }
   get base(): Manifest {
     return this.#base;
+  }
+  /** The paths of the files that lead from `base` to the newest moment. */
+  get neededFiles(): string[] {
+    return this.#files.map(({ name }) => join(this.#changes, name));
   }
   get changedBytes(): number {
     return this.#changedBytes;
@@ -173,6 +181,9 @@ export class ChainWriter implements AsyncDisposable {
     this.#leasesInFile.clear();
     this.#link = { previous: name };
     this.#newestName = name;
+    const files = [...this.#files, { name, revision }];
+    const first = files.findLastIndex((each) => each.revision <= this.#base.revision);
+    this.#files = files.slice(Math.max(0, first));
     return (this.#file = next);
   }
 

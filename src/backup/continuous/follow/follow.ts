@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { type EtcdTarget, openClient } from '../../../etcd/client.ts';
 import { askStatus, isAnswer } from '../../../etcd/locate-member.ts';
@@ -19,14 +20,14 @@ import { endOfBackup, endOfFolder } from './chain-end.ts';
 import { ChainWriter } from './chain-writer.ts';
 import { followAny } from './follow-any.ts';
 import { repeat } from './follow-member.ts';
+import { lostFile } from './lost-file.ts';
 import { openMembers } from './members.ts';
 import { type Renewal, renewBase } from './renew-base.ts';
+import { makeRoomIfLow, requireRoom, type Room } from './room.ts';
 
-export interface FollowRequest extends Pick<
-  Renewal,
-  'folder' | 'isOnce' | 'tell' | 'onBackup' | 'signal'
-> {
-  /** Called again while no member can be reached. */
+export interface FollowRequest
+  extends Room, Pick<Renewal, 'isOnce' | 'tell' | 'onBackup' | 'signal'> {
+  /** Called again before a full backup, and while no member can be reached. */
   readonly readTargets: () => Promise<readonly EtcdTarget[]>;
 }
 
@@ -41,18 +42,25 @@ const shortChainsOnce = 3;
  */
 export async function follow(request: FollowRequest): Promise<Position | undefined> {
   const { folder, isOnce, tell, signal } = request;
-  using _lock = explained(
-    () => lockFolder(folder),
-    (reason) =>
-      `Cannot save changes in ${folder}: ${reason}. Run drill as the owner of that folder.`,
-  );
+  using locks = new DisposableStack();
+  locks.use(lockFolder(folder));
   using members = await openMembers(request.readTargets);
   const seen: Renewal['seen'] = {};
-  const takeFull = (until: AbortSignal) =>
-    takeFullBackup(members.sources(seen.address), request, until);
+  const warn = (message: string): void => tell({ event: 'warning', message });
   const catalog = await readCatalog(folder);
-  const end = endOfFolder(catalog, (message) => tell({ event: 'warning', message }));
+  const baseAtStart = catalog.chains.flatMap(({ bases }) => bases).at(-1)?.manifest;
+  // On a full disk, the follower would end before a full backup is due.
+  if (baseAtStart) await makeRoomIfLow(request, baseAtStart);
+  const end = endOfFolder(await readCatalog(folder), warn);
   let chain = end && new ChainWriter(changesIn(folder), end, catalog.newestName);
+  const takeFull = async (until: AbortSignal): Promise<Backup> => {
+    // The lock is lost with the folder of the changes.
+    if (!existsSync(lockIn(folder))) locks.use(lockFolder(folder));
+    const base = chain?.base ?? baseAtStart;
+    if (base) await requireRoom(request, base);
+    await members.readTargets().catch((error: unknown) => warn(ifForUser(error).message));
+    return takeFullBackup(members.sources(seen.address), request, until);
+  };
   let fresh: Backup | undefined;
   try {
     for (let shortChains = 0; ; shortChains += 1) {
@@ -77,14 +85,23 @@ export async function follow(request: FollowRequest): Promise<Position | undefin
   } finally {
     await chain?.[Symbol.asyncDispose]();
   }
-  return chain?.saved;
+  return chain && lostFile(folder, chain) === undefined ? chain.saved : undefined;
 }
 
-function lockFolder(folder: string): Disposable {
+const lockIn = (folder: string): string => join(changesIn(folder), '.lock');
+
+const lockFolder = (folder: string): Disposable =>
+  explained(
+    () => createAndLock(folder),
+    (reason) =>
+      `Cannot save changes in ${folder}: ${reason}. Run drill as the owner of that folder.`,
+  );
+
+function createAndLock(folder: string): Disposable {
   // Made here, so that they do not belong to whoever restores first.
   for (const inner of [changesIn(folder), momentsIn(folder)]) makeFolder(inner, 0o700);
   syncPath(folder);
-  const lock = tryLock(join(changesIn(folder), '.lock'));
+  const lock = tryLock(lockIn(folder));
   if (lock) return lock;
   throw new DrillError(
     `Another drill already saves changes in ${folder}. Stop it, or name another folder with \`--to\`.`,
@@ -111,12 +128,15 @@ async function beginChain(
 
 /** Extends a chain for as long as possible. Returns why it ends; undefined if the follower is done. */
 async function extend(renewal: Renewal, fresh: Backup | undefined): Promise<GapReason | undefined> {
-  const { chain, tell, onBackup } = renewal;
+  const { chain, folder, tell, onBackup } = renewal;
   const ended = new AbortController();
   const signal = AbortSignal.any([renewal.signal, ended.signal]);
+  let lost: string | undefined;
   const flush = async (): Promise<void> => {
     await chain.flush();
-    tell({ event: 'saved', position: chain.saved, base: chain.base });
+    lost ??= lostFile(folder, chain);
+    if (lost === undefined) tell({ event: 'saved', position: chain.saved, base: chain.base });
+    else ended.abort();
   };
   // Rotation reads whole backups, so the watch does not wait for it.
   const reported = fresh ? onBackup(fresh) : Promise.resolve();
@@ -125,7 +145,9 @@ async function extend(renewal: Renewal, fresh: Backup | undefined): Promise<GapR
   const tasks = [renewing, following, repeat(flushEveryMs, signal, flush)];
   await allSettled(tasks.map((task) => task.finally(() => ended.abort())));
   await flush();
-  return following;
+  if (lost === undefined) return following;
+  tell({ event: 'warning', message: `${lost} is missing or incomplete.` });
+  return 'damaged';
 }
 
 async function takeFullBackup(

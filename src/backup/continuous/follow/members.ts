@@ -21,6 +21,19 @@ export async function openMembers(readNamed: () => Promise<readonly EtcdTarget[]
     for (const client of clients.values()) client.connection.close();
     clients.clear();
   };
+  let hasOldClients = false;
+  const readTargets = async (): Promise<void> => {
+    if (performance.now() - readMs < readAgainAfterMs) return;
+    readMs = performance.now();
+    named = await readNamed();
+    const { tls, credentials } = named[0] ?? {};
+    found = found.map((each) => ({
+      ...each,
+      ...(tls && each.tls && { tls }),
+      ...(credentials && { credentials }),
+    }));
+    hasOldClients = true;
+  };
   return {
     all,
     isNamed,
@@ -54,17 +67,12 @@ export async function openMembers(readNamed: () => Promise<readonly EtcdTarget[]
       found = found.filter((each) => each.address !== address);
     },
     /** Certificates, passwords and the addresses of pods change while a follower runs. Throws a `DrillError`. */
+    readTargets,
+    /** The same, and the next clients use what was read. */
     async readAgain(): Promise<void> {
-      if (performance.now() - readMs < readAgainAfterMs) return;
-      readMs = performance.now();
-      named = await readNamed();
-      const { tls, credentials } = named[0] ?? {};
-      found = found.map((each) => ({
-        ...each,
-        ...(tls && each.tls && { tls }),
-        ...(credentials && { credentials }),
-      }));
-      closeAll();
+      await readTargets();
+      if (hasOldClients) closeAll();
+      hasOldClients = false;
     },
     [Symbol.dispose]: closeAll,
   };

@@ -1,7 +1,5 @@
-import { statfs } from 'node:fs/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { DrillError, ifForUser } from '../../../lib/errors.ts';
-import { bytes } from '../../../lib/format.ts';
 import { sleep } from '../../../lib/wait.ts';
 import type { Backup } from '../../take/take-backup.ts';
 import type { Position } from '../files/header.ts';
@@ -20,8 +18,6 @@ export interface Renewal extends Following {
 const lookEveryMs = 1000;
 const afterFailureMs = 600_000;
 const pollMs = 50;
-/** What a full backup must leave for the changes that arrive meanwhile. */
-const spareBytes = 64 << 20;
 
 /** Takes each full backup that is due, while the changes go on being saved. With `isOnce`, it returns once the chain is current. */
 export async function renewBase(renewal: Renewal): Promise<void> {
@@ -43,8 +39,7 @@ export async function renewBase(renewal: Renewal): Promise<void> {
   }
 }
 
-async function addBase({ chain, folder, takeFull, onBackup, signal }: Renewal): Promise<void> {
-  await requireRoom(folder, chain.base.sizeBytes + spareBytes);
+async function addBase({ chain, takeFull, onBackup, signal }: Renewal): Promise<void> {
   const backup = await takeFull(signal);
   const { clusterId, revision } = backup.manifest;
   // If the chain holds before and after the backup, the backup is of its history.
@@ -58,15 +53,6 @@ async function addBase({ chain, folder, takeFull, onBackup, signal }: Renewal): 
   await onBackup(backup);
   if (!belongs)
     throw new DrillError(`${backup.path} does not fit the saved changes, so no replay uses it.`);
-}
-
-/** A full disk would end the saving of changes, too. */
-async function requireRoom(folder: string, neededBytes: number): Promise<void> {
-  const { bavail, bsize } = await statfs(folder);
-  if (bavail * bsize >= neededBytes) return;
-  throw new DrillError(
-    `A full backup is due and needs ${bytes(neededBytes)}, but ${folder} has ${bytes(bavail * bsize)} free. Make room there.`,
-  );
 }
 
 /** Waits until the disk has every write that was acknowledged before this call. */

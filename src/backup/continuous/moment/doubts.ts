@@ -1,16 +1,19 @@
 import { basename } from 'node:path';
+import { advice } from '../../../lib/advice.ts';
 import { amount, count } from '../../../lib/format.ts';
 import { takenMs } from '../../take/backup-folder.ts';
 import { type BackupDoubt, chooseNewest } from '../../take/choose-newest.ts';
+import { isWhole } from '../../take/manifest.ts';
 import { basesFor, type Catalog } from '../files/chains.ts';
 import { endOf } from '../files/read-changes.ts';
 import type { Moment } from './find-moment.ts';
 import { beforeKeyLoss } from './key-loss.ts';
+import { takenAfter } from './newer-backup.ts';
 import { choiceText } from './spans.ts';
 
 /** Why a moment may not be the one that is meant. */
 export interface MomentDoubt {
-  readonly code: 'fewer-keys' | 'went-back' | 'other-cluster';
+  readonly code: 'fewer-keys' | 'went-back' | 'other-cluster' | 'not-whole' | 'later-backup';
   /** Whole sentences, which name what may be better. */
   readonly text: string;
 }
@@ -24,6 +27,8 @@ export async function doubtsAbout(
   const all = [
     ...wentBack(moment, catalog),
     ...lostKeys(moment, catalog),
+    ...notWhole(moment),
+    ...laterBackup(moment, catalog),
     ...(await byFullBackups(moment, catalog, clusterIds)),
   ];
   return all.filter(({ code }, at) => all.findIndex((each) => each.code === code) === at);
@@ -49,6 +54,25 @@ function lostKeys(moment: Moment, catalog: Catalog): MomentDoubt[] {
   return [{ code: 'fewer-keys', text }];
 }
 
+function notWhole({ chain, position: { revision } }: Moment): MomentDoubt[] {
+  const [base] = basesFor(chain, revision);
+  if (base === undefined || isWhole(base.manifest)) return [];
+  const text = `Revision ${count(revision)} begins with a full backup that may lack data: ${advice`backup verify ${base.path}`} says why.`;
+  return [{ code: 'not-whole', text }];
+}
+
+/** It has either older data of the same history, or the data of a cluster that began anew. Only the user knows which. */
+function laterBackup({ chain, position }: Moment, catalog: Catalog): MomentDoubt[] {
+  if (chain !== catalog.chains.at(-1)) return [];
+  const { end } = endOf(chain);
+  const later = takenAfter(catalog, end).at(-1);
+  if (later === undefined || position.revision < end.revision) return [];
+  const { clusterId, revision } = later.manifest;
+  if (clusterId !== chain.files[0].header.clusterId || revision >= end.revision) return [];
+  const text = `${basename(later.path)} was saved after the changes, but is at revision ${count(revision)}, and they reach revision ${count(end.revision)}. If the cluster began anew on purpose, name that file instead of the folder.`;
+  return [{ code: 'later-backup', text }];
+}
+
 /** The guards of an ordinary folder, with the moment in the place of its full backup. They also see what came before the changes. */
 async function byFullBackups(
   { chain, position: { revision, keys } }: Moment,
@@ -58,7 +82,9 @@ async function byFullBackups(
   const [base] = basesFor(chain, revision);
   if (base === undefined) return [];
   const older = backups.filter((each) => takenMs(each) < takenMs(base));
-  const newest = { ...base, manifest: { ...base.manifest, revision, keys } };
+  // `chooseNewest` would skip a backup that is not whole, and judge an older one.
+  const { lostKeys: _lost, orphanedKeys: _orphaned, ...whole } = base.manifest;
+  const newest = { ...base, manifest: { ...whole, revision, keys } };
   const { doubts } = await chooseNewest(
     { backups: [newest, ...older], clusterIds, findUnknown: () => Promise.resolve(undefined) },
     takenMs(base),

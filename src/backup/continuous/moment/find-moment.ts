@@ -3,6 +3,7 @@ import { count } from '../../../lib/format.ts';
 import { type Catalog, type Chain, filesAfter, type Files, lastFileOf } from '../files/chains.ts';
 import { type Position, positionOf } from '../files/header.ts';
 import { DamagedChanges, endOf, stepsIn } from '../files/read-changes.ts';
+import { takenAfter } from './newer-backup.ts';
 import { choiceText, positionOfBase, reachOf, sinceMsOf } from './spans.ts';
 import type { Until } from './until.ts';
 
@@ -88,9 +89,9 @@ function atTime(timeMs: number, chains: readonly Chain[], catalog: Catalog): Mom
   const position = lastWhere([file], ({ seenMs }) => seenMs <= timeMs);
   if (position instanceof DamagedChanges)
     throw unreachable(position.message, [chain], position.reached.revision);
-  const isLast = file === lastFileOf(chain);
-  const isInGap = isLast && file.name !== catalog.newestName && endOf(chain).end.seenMs < timeMs;
-  if (isInGap || position.revision < base.manifest.revision) throw missing();
+  const end = file === lastFileOf(chain) ? endOf(chain).end : undefined;
+  const isAfterEnd = end?.revision === position.revision && end.seenMs < timeMs;
+  if (isAfterEnd || position.revision < base.manifest.revision) throw missing();
   return { chain, position };
 }
 
@@ -128,7 +129,9 @@ export function unreachable(why: string, chains: readonly Chain[], revision?: nu
 
 const mostSpans = 10;
 
-function notSaved(what: string, chains: readonly Chain[], { folder }: Catalog): DrillError {
+function notSaved(what: string, chains: readonly Chain[], catalog: Catalog): DrillError {
+  const last = catalog.chains.at(-1);
+  const later = last && takenAfter(catalog, endOf(last).end).at(-1);
   const spans = chains.flatMap((chain) => {
     const [base] = chain.bases;
     return base
@@ -136,8 +139,9 @@ function notSaved(what: string, chains: readonly Chain[], { folder }: Catalog): 
       : [];
   });
   const lines = [
-    `${what} is not among the saved changes in ${folder}.`,
+    `${what} is not among the saved changes in ${catalog.folder}.`,
     ...(spans.length > 0 ? ['The newest of them go:', ...spans.slice(-mostSpans)] : []),
+    ...(later ? [`Full backups go on after them, up to ${later.path}.`] : []),
     'Choose a moment that is, or name a full backup instead of the folder.',
   ];
   return new DrillError(lines.join('\n'));
