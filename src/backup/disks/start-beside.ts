@@ -1,11 +1,13 @@
 import { type ChildProcess, spawn } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
-import type { Readable } from 'node:stream';
+import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import type { MemberDescription } from '../../cluster/external/describe/description.ts';
 import { runInPod } from '../../cluster/external/pods/ephemeral.ts';
 import { filesContainer } from '../../cluster/external/pods/files-container.ts';
 import { findToolbox } from '../../cluster/external/sidecar-engine.ts';
+import type { EtcdPod } from '../../cluster/external/pods/read-pod.ts';
 import { runOnHost } from '../../cluster/external/ssh.ts';
 import { connectEngine } from '../../docker/connect-engine.ts';
 import { labels } from '../../docker/engine.ts';
@@ -24,7 +26,12 @@ export async function startBeside(
   member: MemberDescription,
   script: string,
 ): Promise<StartedScript> {
-  const child = await spawnBeside(member, script);
+  const { runner } = member;
+  if (runner.kind === 'stateful-pod') return startInPod(runner.etcd, script);
+  return watched(await spawnBeside(runner, script));
+}
+
+function watched(child: ChildProcess): StartedScript {
   const { stdout, stderr } = child;
   if (!stdout || !stderr) throw new Error(`${child.spawnfile} has no pipes`);
   const failure = Promise.all([text(stderr), once(child, 'close')]).then(
@@ -34,9 +41,38 @@ export async function startBeside(
   return { output: stdout, failure, [Symbol.dispose]: () => void child.kill() };
 }
 
-async function spawnBeside({ runner }: MemberDescription, script: string): Promise<ChildProcess> {
-  if (runner.kind === 'stateful-pod')
-    return runInPod(runner.etcd.where, await filesContainer(runner.etcd), 'sh', '-c', script);
+/**
+ * `kubectl exec` may drop the end of the output when its command exits, and still succeed. So the script ends with a mark,
+ * and stays until drill has read that.
+ */
+async function startInPod(etcd: EtcdPod, script: string): Promise<StartedScript> {
+  const mark = Buffer.from(randomUUID());
+  const staying = `(\n${script}\n) </dev/null; code=$?; printf %s ${mark.toString()}; read -r _; exit $code`;
+  const child = runInPod(etcd.where, await filesContainer(etcd), 'sh', '-c', staying);
+  const started = watched(child);
+  let isWhole = false;
+  async function* untilMark(): AsyncGenerator<Buffer> {
+    let held = Buffer.of();
+    for await (const chunk of started.output) {
+      const bytes = Buffer.concat([held, chunk as Buffer]);
+      held = bytes.subarray(-mark.length);
+      isWhole = held.equals(mark);
+      if (isWhole) child.stdin?.destroy();
+      yield bytes.subarray(0, -mark.length);
+    }
+  }
+  const ifCut = () => (isWhole ? undefined : '`kubectl exec` ended before its output did');
+  return {
+    ...started,
+    output: Readable.from(untilMark(), { objectMode: false }),
+    failure: started.failure.then((failure) => failure ?? ifCut()),
+  };
+}
+
+async function spawnBeside(
+  runner: Exclude<MemberDescription['runner'], { kind: 'stateful-pod' }>,
+  script: string,
+): Promise<ChildProcess> {
   if (runner.kind !== 'container') return runOnHost(runner.host, `sh -c ${quoted(script)}`);
   // Building the image takes minutes, which is too long in an outage.
   const engine = await connectEngine({ env: process.env });

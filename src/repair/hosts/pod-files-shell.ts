@@ -7,8 +7,10 @@ import { retried } from '../../cluster/external/pods/retry.ts';
 import { reasonIn } from '../reason-in.ts';
 import { outputOf, runProgram, type Shell } from '../shell.ts';
 
-/** How `kubectl exec` says that the command has run and failed. Any other failure is that of the way there. */
-const commandFailed = /^command terminated with exit code \d+\n?/m;
+/** `kubectl exec` may exit with 0 after its connection broke, so each script ends its output with its own exit code. */
+const withEnding = (script: string): string => `trap 'echo "drill-ended $?"' EXIT\n(\n${script}\n)`;
+const ending = /drill-ended (\d+)\n$/;
+const ofKubectl = /^command terminated with exit code \d+\n?/m;
 
 /** Runs scripts beside the volumes of a pod, and again if Kubernetes refuses or breaks the connection. */
 export function runBesidePod(etcd: EtcdPod): Shell['run'] {
@@ -17,12 +19,19 @@ export function runBesidePod(etcd: EtcdPod): Shell['run'] {
   return (request) => {
     const attempt = async (): Promise<string> => {
       const words = execWords(etcd.where, await filesContainer(etcd), 'sh');
-      const result = await runProgram(name, words, request);
-      const hasRun = result.code === 0 || commandFailed.test(result.stderr);
-      hasWorked ||= hasRun;
-      if (hasRun)
-        return outputOf(name, { ...result, stderr: result.stderr.replace(commandFailed, '') });
-      throw new ApiError(`${name}: \`kubectl exec\` failed: ${reasonIn(result.stderr, 3)}`);
+      const script = withEnding(request.script);
+      const { stdout, stderr } = await runProgram(name, words, { ...request, script });
+      const [, code] = ending.exec(stdout) ?? [];
+      if (code === undefined)
+        throw new ApiError(
+          `${name}: \`kubectl exec\` ended before its command did. ${reasonIn(stderr, 3)}`.trim(),
+        );
+      hasWorked = true;
+      return outputOf(name, {
+        code: Number(code),
+        stdout: stdout.replace(ending, ''),
+        stderr: stderr.replace(ofKubectl, ''),
+      });
     };
     // What has never worked is probably forbidden, and a stream cannot be read a second time.
     const mayRepeat = hasWorked && !(request.input instanceof Readable);

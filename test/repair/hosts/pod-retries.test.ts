@@ -46,7 +46,7 @@ test('a script runs again if `kubectl exec` has worked and then fails, but not i
   writeFileSync(join(pods.folder, 'broken-1'), '');
   await expect(runCommand(command(files, ['true']))).rejects.toThrow('unable to upgrade');
   await runCommand(command(files, ['true']));
-  writeFileSync(join(pods.folder, 'broken-2'), '');
+  writeFileSync(join(pods.folder, 'broken-0'), '');
   expect(await runCommand(command(files, ['echo moved']))).toBe('moved\n');
   const runs = join(pods.folder, 'runs');
   const failing = command(files, [`echo ran >>'${runs}'`, 'echo The disk is full. >&2', 'false']);
