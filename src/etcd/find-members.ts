@@ -113,8 +113,11 @@ async function findAt(named: readonly EtcdTarget[], electionMs: number): Promise
   const running = located.flatMap(({ there }) => (there && isAnswer(there) ? there : []));
   const split = await splitOff(running.map(({ target, status }) => ({ ...status, target })));
   const isUnlisted = (id?: string): boolean => listed.every((info) => info.id !== id);
-  const unowned = silent.filter((each) => located.every(({ own }) => own !== each));
   // A member that hung at first may have been found since, at the address that it announces.
+  const unowned = silent
+    .filter((each) => located.every(({ own }) => own !== each))
+    .filter((each) => running.every(({ target }) => target.address !== each.target.address));
+  // It may also have been named by another address.
   const again = running.length > reached.size && unowned.map(({ target }) => askStatus(target));
   const left = again ? (await Promise.all(again)).filter(isSilence) : unowned;
   // Any other named address that does not answer is probably that of a missing member.

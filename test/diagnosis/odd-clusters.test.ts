@@ -130,3 +130,15 @@ test('a member that was silent only at first is no stranger', async () => {
   const { members, strangers } = await findMembers(cluster.at(1, 2, 3));
   expect([members.length, strangers]).toEqual([3, []]);
 });
+
+test('nor is an overloaded member that answers only now and then', async () => {
+  let asked = 0;
+  const slow = {
+    get fails() {
+      return ++asked === 2 ? {} : { Status: 'request timed out' };
+    },
+  };
+  await using cluster = await startFakeMembers([{}, {}, slow]);
+  const { members, strangers } = await findMembers(cluster.at(1, 2, 3));
+  expect([members.length, strangers]).toEqual([3, []]);
+});
