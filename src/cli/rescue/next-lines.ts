@@ -30,7 +30,13 @@ export function nextLines(
     return [
       `Next: delete nothing. Copy those folders, and save their data with ${advice`rescue COPY1 COPY2 --to OTHER-DIR`}`,
     ];
-  const serving = copies.filter(({ answers }) => answers).map(({ name }) => name);
+  // Members that have founded another cluster answer, too.
+  const apart = doubts
+    .flatMap((doubt) => (doubt.code === 'histories' ? doubt.histories.slice(1) : []))
+    .flatMap(({ names }) => names);
+  const serving = copies
+    .filter(({ name, answers }) => answers && !apart.includes(name))
+    .map(({ name }) => name);
   // The copy of a running member says little about it, and a restore would drop what it acknowledges meanwhile.
   if (serving.length > copies.length / 2)
     return [

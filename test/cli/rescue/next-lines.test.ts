@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Copied } from '../../../src/backup/rescue/copy-cluster.ts';
+import type { Doubt } from '../../../src/backup/rescue/judge/doubt.ts';
 import { judge } from '../../../src/backup/rescue/judge/judge.ts';
 import { readDatabase } from '../../../src/backup/rescue/read-database.ts';
 import { readLog } from '../../../src/backup/rescue/wal/read-log.ts';
@@ -11,7 +12,11 @@ import { goldenSnapshot, temporaryFolder, written } from '../../fixtures/snapsho
 const place = { target: { member: 'm1', address: '127.0.0.1:0' } };
 
 /** The advice for the only member of a cluster of etcd 3.5, whose files are whole. */
-async function adviceFor(name: string, copy?: Partial<Copied>): Promise<string> {
+async function adviceFor(
+  name: string,
+  copy?: Partial<Copied>,
+  doubts: Doubt[] = [],
+): Promise<string> {
   using folder = temporaryFolder();
   const read = await readDatabase(
     name,
@@ -36,7 +41,7 @@ async function adviceFor(name: string, copy?: Partial<Copied>): Promise<string> 
   };
   const examined = { ...evidence, unread: [], judgement: judge(evidence) };
   const copies = copy ? [{ name, place, dataFolder: '', state: 'stopped' as const, ...copy }] : [];
-  return nextLines({ path: 'rescued.db', manifest, doubts: [] }, examined, copies).join('\n');
+  return nextLines({ path: 'rescued.db', manifest, doubts }, examined, copies).join('\n');
 }
 
 test('a start is advised only with a release that reads the data', async () => {
@@ -51,3 +56,11 @@ test('the keys in a folder that a restore has set aside are to be written back',
   expect(await adviceFor('m1/member.before-0a1b2c3d')).toContain(
     'recover --from rescued.db --prefix PREFIX --other-cluster',
   ));
+
+test('members that answer are no reason against a restore if they have another history', async () => {
+  const histories = [['m2'], ['m1']].map((names) => ({ names, last: 2 }));
+  expect(await adviceFor('m1', { answers: true })).toContain('may need no restore');
+  expect(await adviceFor('m1', { answers: true }, [{ code: 'histories', histories }])).toMatch(
+    /^Next, if you find nothing better: .*restore rescued\.db/,
+  );
+});
