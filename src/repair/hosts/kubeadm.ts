@@ -158,14 +158,17 @@ export const hostEtcd = ofHost('-x etcd');
 const hostControlPlane = ofHost(`-f '^([^ ]*/)?(${controlPlane.join('|')})( |$)'`);
 
 /**
- * Waits until the kubelet has ended the pods of these components: until then it may start a crashed one again. It would
- * give an API server with open watches 30 s. Without containerd, only the processes tell.
+ * Ends the processes of pods whose manifests are gone. A kubelet that has seen no API server since its start ignores that
+ * they are gone, and keeps starting them, so it is restarted. One outside systemd must end the pods itself.
  */
 function awaitEnd(components: readonly string[], processes: string, otherwise: string): string[] {
   const filters = components.map((name) => `labels.tier==control-plane,labels.component==${name}`);
   return [
     `processes() { ${processes}; }`,
-    `sandboxes=$(${ctr} containers ls -q ${filters.join(' ')} 2>/dev/null) || sandboxes=`,
+    'if systemctl -q is-active kubelet; then systemctl restart kubelet; sandboxes=',
+    `else sandboxes=$(${ctr} containers ls -q ${filters.join(' ')} 2>/dev/null) || sandboxes=; fi`,
+    // One may have just ended.
+    'processes | xargs -r kill 2>/dev/null || true',
     `grace=$(($(date +%s) + ${graceSeconds}))`,
     'ended() {',
     '  [ "$(date +%s)" -le $grace ] || processes | xargs -r kill -KILL',

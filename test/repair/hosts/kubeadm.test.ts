@@ -29,7 +29,8 @@ function hostIn(root: string) {
     /** Gives the host a program. */
     install: (program: string, script: string) =>
       writeFileSync(join(root, program), `#!/bin/sh\n${script}\n`, { mode: 0o755 }),
-    attempt: (script = '') => spawnSync('sh', ['-ec', script], { env, encoding: 'utf8' }),
+    attempt: (script = '') =>
+      spawnSync('sh', ['-ec', script], { env, encoding: 'utf8', timeout: 20_000 }),
     sh: (script: string) => execFileSync('sh', ['-ec', script], { env }),
   };
 }
@@ -52,6 +53,14 @@ test('a fault is reverted after somebody has ended a repair by hand', () => {
   sh(fault.stop);
   sh(fault.start);
   expect(readdirSync(folder)).toEqual(['etcd.yaml']);
+});
+
+test('a stop restarts a kubelet that would keep the pod, once the manifest is gone', () => {
+  using root = temporaryFolder();
+  const { folder, repair, install, attempt } = hostIn(root.path);
+  install('ctr', 'echo sandbox');
+  install('systemctl', `[ "$1" != restart ] || echo "restart with [$(ls "${folder}")]"`);
+  expect(attempt(repair.stop.script)).toMatchObject({ status: 0, stdout: 'restart with []\n' });
 });
 
 test('a host has a control plane only with the manifest of an API server, even a stopped one', async () => {
