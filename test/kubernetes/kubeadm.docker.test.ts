@@ -1,11 +1,13 @@
-import { rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import type { ClusterState } from '../../src/diagnosis/state.ts';
 import { drill, endingWithReasons, startRun } from '../fixtures/drill.ts';
 import { type KubeadmCluster, startKubeadmCluster } from '../fixtures/kubeadm/cluster.ts';
+import { awaitApiServers, startExternalEtcd } from '../fixtures/kubeadm/external-etcd.ts';
 import { runOn } from '../fixtures/kubeadm/nodes.ts';
-import { pauseImage } from '../fixtures/kubeadm/parts.ts';
+import { pauseImage, pipeFiles, withEtcdutl } from '../fixtures/kubeadm/parts.ts';
 import { writeObjects } from '../fixtures/kubeadm/write-objects.ts';
 import { temporaryFolder } from '../fixtures/snapshots.ts';
 import { undoWords } from '../fixtures/undo-words.ts';
@@ -26,8 +28,8 @@ afterAll(async () => {
   folder[Symbol.dispose]();
 }, 120_000);
 
-const attach = () =>
-  drill(['attach', '--hosts', cluster.names.join(), '--save', 'prod.yaml'], options());
+const attach = (file = 'prod.yaml') =>
+  drill(['attach', '--hosts', cluster.names.join(), '--save', file], options());
 const options = () => ({ env: cluster.env, cwd: folder.path });
 
 async function perform(...words: string[]): Promise<string> {
@@ -148,17 +150,32 @@ test('two of three members lose their disks: attach finds them, and one command 
   expect(await Promise.all(cluster.names.map(manifestsOf))).toEqual(manifests);
 });
 
+const onEveryHost = (script: string) =>
+  Promise.all(cluster.names.map((host) => runOn(host, script)));
+
+const imageOfEtcd = () =>
+  runOn(cluster.names[0] ?? '', "sed -n 's/ *image: //p' /etc/kubernetes/manifests/etcd.yaml");
+
 test('a restore over the running cluster, and its undo', async () => {
   await backUpAndChange();
   const output = await perform(...restore, '--yes');
+  // The image has no etcdutl, and its etcdctl restores only up to 3.5.
+  expect(/this\s+machine\s+runs\s+etcdutl/.test(output), output).toBe(
+    !/:3\.[45]\./.test(await imageOfEtcd()),
+  );
+  expect((await onEveryHost('ctr -n k8s.io containers ls -q')).join()).not.toContain('drill-');
   expect(output).toMatch(/with the same hash.*Start the control plane.*Compare with the backup/s);
   expect(await listed('secrets')).toEqual(everywhere('saved'));
   await perform(...restore, ...undoWords(output), '--yes');
   expect(await listed('secrets')).toEqual(everywhere('later'));
 });
 
-test('the printed script restores as it is', async () => {
+test('the printed script restores as it is, with the etcdutl of the hosts', async () => {
   await backUpAndChange();
+  onTestFinished(async () => void (await onEveryHost('rm -f /usr/local/bin/etcdutl')));
+  const install = `tar -x -C /usr/local/bin --transform 's,.*/,,' --wildcards '*/etcdutl'`;
+  for (const host of cluster.names)
+    await pipeFiles(withEtcdutl(await imageOfEtcd()), `docker exec -i ${host} ${install}`);
   writeFileSync(join(folder.path, 'restore.sh'), await perform(...restore, '--script'));
   // `perform` returns the commands of drill without the path of this clone.
   const env = { ...cluster.env, PATH: `${process.cwd()}:${cluster.env['PATH']}` };
@@ -183,6 +200,59 @@ test.each([
   expect(lists).toEqual(everywhere(...(lists[2] ?? [])));
   expect(lists[index]).toEqual(expect.arrayContaining([...written]));
   expect(await manifestsOf(host)).toBe(manifests);
+});
+
+test.each(['kube-apiserver.yaml', 'etcd.yaml'])(
+  'a copy of %s among the manifests is named before anything stops',
+  async (name) => {
+    const host = cluster.names[1] ?? '';
+    const manifest = `/etc/kubernetes/manifests/${name}`;
+    await awaitApiServers(cluster);
+    await backUpAndChange();
+    // Not the processes: the kubelet itself restarts a pod whose manifest is copied.
+    const state = () => onEveryHost('ls -A /etc/kubernetes/manifests /var/lib/etcd');
+    onTestFinished(async () => void (await runOn(host, `rm ${manifest}.bak`)));
+    await runOn(host, `cp ${manifest} ${manifest}.bak`);
+    const before = await state();
+    for (const words of [restore, ['replace', host, ...on]]) {
+      const { exitCode, stdout, stderr } = await drill([...words, '--yes'], options());
+      expect(exitCode, stdout + stderr).toBe(3);
+      expect(stdout + stderr).toContain(`${name}.bak`);
+    }
+    expect(await state()).toEqual(before);
+  },
+);
+
+test('an external etcd 3.5 is diagnosed, restored with its etcdctl, undone and replaced', async () => {
+  const [first = '', second = ''] = cluster.names;
+  await using etcd = await startExternalEtcd(cluster, 'deb:trixie');
+  const external = ['--on', 'external.yaml'];
+  const keys = () =>
+    Promise.all(
+      cluster.names.map(async (host) =>
+        (await etcd.etcdctl(host, 'get key --print-value-only')).trim(),
+      ),
+    );
+  const manifests = await Promise.all(cluster.names.map(manifestsOf));
+  expect(await attach('external.yaml')).toMatchObject({ exitCode: 0 });
+  await etcd.etcdctl(first, 'put key saved');
+  await perform('backup', ...external, '--to', 'external');
+  await etcd.etcdctl(first, 'put key later');
+
+  await drill(['diagnose', '--quick', ...external, '--save', 'state.json'], options());
+  const state: ClusterState = JSON.parse(readFileSync(join(folder.path, 'state.json'), 'utf8'));
+  expect
+    .soft(state.members.map(({ metrics }) => metrics.value?.quotaBytes))
+    .toEqual(cluster.names.map(() => 2 ** 31));
+
+  const output = await perform('restore', 'external', ...external, '--yes');
+  expect(output).not.toMatch(/control plane|this\s+machine\s+runs/);
+  expect(await keys()).toEqual(['saved', 'saved', 'saved']);
+  await perform('restore', ...external, ...undoWords(output), '--yes');
+  expect(await keys()).toEqual(['later', 'later', 'later']);
+  await perform('replace', second, ...external, '--yes');
+  expect(await keys()).toEqual(['later', 'later', 'later']);
+  expect(await Promise.all(cluster.names.map(manifestsOf))).toEqual(manifests);
 });
 
 test('pods of the fixture have volumes and names', async () => {
