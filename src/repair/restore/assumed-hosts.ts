@@ -57,13 +57,25 @@ export function assumedSite({ name, peerUrls, host }: Server, { unit, dataFolder
     `! valuesOf '(wal.dir|force.new.cluster)' | grep -qvx false ||`,
     `  ${refuse(`etcd on ${host} has --wal-dir or --force-new-cluster. Restore with --on or --member.`)}`,
   ]);
+  const ofKubeadm = unit === undefined ? [command(shell, checkManifests(host, dataFolder))] : [];
   return {
     name,
-    host: { ...usual, checks: [...usual.checks, check] },
+    host: { ...usual, checks: [...ofKubeadm, ...usual.checks, check] },
     folders: [{ store: 'data', suffix: '', isWhole: true }],
     restores: [],
   };
 }
+
+/** The script stops a control plane beside etcd, and only the etcd of `etcd.yaml`. */
+const checkManifests = (host: string, dataFolder: string): string[] => [
+  `cd ${manifests}`,
+  `[ -e kube-apiserver.yaml ] || [ -e ${aside}kube-apiserver.yaml ] ||`,
+  `  ${refuse(`${host} has no control plane, as with external etcd. Restore with --on or --member.`)}`,
+  'for file in *; do',
+  `  [ "$file" = etcd.yaml ] || ! tr -d "\\"' \\r" <"$file" 2>/dev/null | grep -qxF ${quoted(`path:${dataFolder}`)} ||`,
+  `    { echo "$PWD/$file also mounts the data of etcd, and the kubelet runs it. Move it out of that folder." >&2; exit 1; }`,
+  'done',
+];
 
 const readManifest = [
   `settings=$(cat ${manifests}/etcd.yaml 2>/dev/null || cat ${manifests}/${aside}etcd.yaml)`,

@@ -6,6 +6,7 @@ import type { MemberDescription } from '../../../src/cluster/external/describe/d
 import type { HostEtcd } from '../../../src/cluster/external/host-process.ts';
 import { serviceOf } from '../../../src/cluster/external/host-service.ts';
 import { findControlPlane, kubeadmHost } from '../../../src/repair/hosts/kubeadm.ts';
+import { assumedSite } from '../../../src/repair/restore/assumed-hosts.ts';
 import { programShell, sshShell } from '../../../src/repair/shell.ts';
 import { temporaryFolder, written } from '../../fixtures/snapshots.ts';
 
@@ -104,6 +105,25 @@ test.each([
   expect(attempt(repair.checks[0]?.script)).toMatchObject(
     isRefused ? { status: 1, stderr: refusal } : { status: 0, stderr: '' },
   );
+});
+
+test.each([
+  [['kube-apiserver.yaml'], ''],
+  [['.stopped-by-drill.kube-apiserver.yaml'], ''],
+  [[], 'cp has no control plane'],
+  [['kube-apiserver.yaml', 'etcd.yaml.bak'], 'etcd.yaml.bak also mounts the data of etcd'],
+])('a script without SSH, on a host that also has %j', (files, refusal) => {
+  using root = temporaryFolder();
+  const { folder, attempt } = hostIn(root.path);
+  for (const name of ['etcd.yaml', ...files])
+    written(folder, name.startsWith('etcd') ? '      path: "/var/lib/etcd"\n' : 'pod', name);
+  const server = { name: 'cp', host: 'cp', peerUrls: [], told: undefined };
+  const { checks } = assumedSite(server, { unit: undefined, dataFolder: '/var/lib/etcd' }).host;
+  const script = checks[0]?.script.replace('/etc/kubernetes/manifests', `"${folder}"`);
+  expect(attempt(script)).toMatchObject({
+    status: refusal ? 1 : 0,
+    stderr: expect.stringContaining(refusal),
+  });
 });
 
 test('etcdutl is that of the image, or else that of the host', () => {
