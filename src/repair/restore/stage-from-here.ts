@@ -1,9 +1,12 @@
-import { globSync } from 'node:fs';
+import { createHash } from 'node:crypto';
+import { createReadStream, globSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, posix } from 'node:path';
+import { pipeline } from 'node:stream/promises';
 import { quoted } from '../../lib/advice.ts';
 import { type Host, toolWithinMs } from '../hosts/host.ts';
 import type { Limits } from '../run-child.ts';
+import { refuse } from '../shell.ts';
 import { type Command, command, runCommand } from '../step.ts';
 import { type RestoreHere, withRestoredHere } from './restore-here.ts';
 
@@ -23,12 +26,14 @@ export function restoringFromHere(
     const send = async (folder: string): Promise<void> => {
       for (const file of globSync('*/*', { cwd: folder })) {
         const target = posix.join(to, file);
+        const input = { path: join(folder, file) };
         const lines = [
           'umask 077',
           `mkdir -p ${quoted(posix.dirname(target))}`,
           `cat >${quoted(target)}`,
+          `sha256sum <${quoted(target)} | grep -q ^${await hashOf(input.path)} ||`,
+          `  ${refuse(`${target} was damaged on its way to this host. Run the command again.`)}`,
         ];
-        const input = { path: join(folder, file) };
         await runCommand(command(files, lines, { input, withinMs: toolWithinMs }), { signal });
       }
     };
@@ -45,4 +50,10 @@ export function restoringFromHere(
     script: '',
     doing: `running ${restore.tool.program} on this machine`,
   };
+}
+
+async function hashOf(path: string): Promise<string> {
+  const hash = createHash('sha256');
+  await pipeline(createReadStream(path), hash);
+  return hash.digest('hex');
 }
