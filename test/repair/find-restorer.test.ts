@@ -56,6 +56,13 @@ test('from 3.6 on, a member without etcdutl needs one of its minor version on th
   );
 });
 
+test('a tool that the user names is used, although the member has one', async () => {
+  const host = hostWith({ etcd: '3.5.9', etcdctl: '3.5.9' }, 'static-pod');
+  const here = toolOf('3.5.21');
+  const named = Object.assign(async () => here, { isNamed: true });
+  expect(await findRestorer(host, named)).toMatchObject({ version: '3.5.21', here });
+});
+
 test('a script for kubeadm assumes only what every image of 3.5 has', () => {
   expect(assumedRestorer(memberIn('static-pod'), '3.5.21').program).toBe('etcdctl');
 });

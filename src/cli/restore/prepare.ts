@@ -1,5 +1,6 @@
 import { existsSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
+import minorOf from 'semver/functions/minor.js';
 import { backupPath } from '../../backup/packed/snapshot-source.ts';
 import { chooseBump } from '../../backup/restore/choose-bump.ts';
 import { findTool } from '../../backup/restore/find-tool.ts';
@@ -65,6 +66,11 @@ async function toolFor(backup: VerifiedBackup, { etcdutl, etcd }: RestoreFlags) 
   if (!canBump(tool.version))
     throw new DrillError(
       `${tool.program} ${tool.version} cannot raise the revision. Name a newer tool with \`--etcdutl\` or \`--etcd\`.`,
+    );
+  const isNamed = etcdutl !== undefined || etcd !== undefined;
+  if (!isNamed && usual !== undefined && minorOf(tool.version) !== minorOf(usual))
+    throw new DrillError(
+      `The cluster ran etcd 3.${minorOf(usual)}, but drill found only ${tool.program} ${tool.version}. Name the \`etcdutl\` of your etcd with \`--etcdutl FILE\`.`,
     );
   refuseNewer(summary, tool.version);
   return tool;

@@ -9,7 +9,7 @@ import type { GivenFlags } from './restore-flags.ts';
 export function toolHere({ etcdutl, etcd, script }: GivenFlags): FindHere {
   const found = new Map<string, Promise<Tool>>();
   const announce = printSteps(process.stderr);
-  return async (usual) => {
+  const find = async (usual: string): Promise<Tool> => {
     if (script)
       throw new DrillError(
         'A script needs the tool on the hosts. With `--yes` instead of `--script`, drill can use one of this machine.',
@@ -18,6 +18,7 @@ export function toolHere({ etcdutl, etcd, script }: GivenFlags): FindHere {
     found.set(usual, tool);
     return tool;
   };
+  return Object.assign(find, { isNamed: !script && (etcdutl ?? etcd) !== undefined });
 }
 
 /** `; this machine runs etcdutl 3.6.4 for m1 and m2`, if it does. */

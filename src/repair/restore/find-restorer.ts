@@ -16,7 +16,11 @@ export interface Restorer {
 }
 
 /** Finds a tool for this release of etcd on this machine. Throws a `DrillError`. */
-export type FindHere = (version: string) => Promise<Tool>;
+export interface FindHere {
+  (version: string): Promise<Tool>;
+  /** The user has named it, so those of the members are not used. */
+  readonly isNamed?: boolean;
+}
 
 /**
  * Finds a program of the minor version of a member: among its own, or else on this machine. It only asks programs for their
@@ -33,8 +37,9 @@ export async function findRestorer(host: HostToCheck, findHere?: FindHere): Prom
     const here = await find(release);
     return { program: here.program, version: here.version, here };
   };
+  const local = findHere ? [() => ofThisMachine(findHere)] : [];
   const reasons: string[] = [];
-  for (const find of findHere ? [...own, () => ofThisMachine(findHere)] : own) {
+  for (const find of findHere?.isNamed ? local : [...own, ...local]) {
     const found = await find().catch(ifForUser);
     if (found instanceof DrillError) reasons.push(found.message);
     else if (minorOf(found.version) === minorOf(release)) return found;

@@ -75,6 +75,7 @@ const prepareStep = (prepare: string): Step => ({
   id: 'prepare',
   title: 'Prepare a snapshot with a raised revision',
   notes: [
+    'This needs etcdutl or Docker on this machine. Without them, print the script again with `--bump-revision 0`.',
     `It has every secret of the cluster, so it is deleted at once, and stays open as ${prepared.path}.`,
   ],
   commands: [
