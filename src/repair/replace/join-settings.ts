@@ -84,7 +84,10 @@ function refuseComputed({ name, invocation }: MemberDescription, settings: reado
 /** The flags after the program, or else after the options of a shell, which are not for etcd. */
 function flagsOf({ invocation, program }: MemberDescription): string[] {
   const words = wordsOf(invocation);
-  const named = words.findIndex((word) => word.split(/\s+/).includes(program));
+  // A script may first run a temporary etcd, and other programs with their own flags.
+  const executed = words.findLastIndex((word, at) => word === program && words[at - 1] === 'exec');
+  const named =
+    executed < 0 ? words.findIndex((word) => word.split(/\s+/).includes(program)) : executed;
   const last = named < 0 ? words.findIndex((word) => /^-[a-z]*c$/.test(word)) : named;
   return flagsIn(words.slice(last + 1)).flatMap(({ name, value }) => {
     if (name === undefined || isBootstrap(name)) return [];
