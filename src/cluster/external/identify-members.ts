@@ -99,7 +99,10 @@ function requireOneEach(places: readonly MemberLocation[], cluster: FoundCluster
       );
     byId.set(id, address);
   }
-  const unnamed = members.filter(({ info }) => !info.isLearner && !byId.has(info.id));
+  // A slow member may have answered at its place only when it was asked again.
+  const unnamed = members.filter(
+    (member) => !member.info.isLearner && !byId.has(member.info.id) && !placeOf(places, member),
+  );
   if (unnamed.length > 0)
     throw new DrillError(
       `The cluster also has ${unnamed.map(({ info }) => describeMissing(info)).join(', ')}. Name all members, or remove those that are gone from the cluster.`,

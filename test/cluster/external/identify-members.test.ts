@@ -6,6 +6,7 @@ import {
   StatusResponseSchema,
 } from '../../../src/etcd/proto/etcd_pb.js';
 import { answer, startFakeEtcd } from '../../fixtures/fake-etcd.ts';
+import { startFakeMembers } from '../../fixtures/fake-members.ts';
 
 const lock = { key: Buffer.from('drill/!running'), value: Buffer.from('kill-1a2b') };
 
@@ -59,4 +60,14 @@ test.for([
   await expect(
     identifyMembers([{ target: { member: 'm1', address: etcd.address } }]),
   ).rejects.toThrow(said);
+});
+
+test('a member that answers only when it is asked again counts as named', async () => {
+  const late: { fails: Record<string, string> } = { fails: { Status: 'request timed out' } };
+  await using cluster = await startFakeMembers([{}, {}, late], (method) => {
+    if (method === 'MemberList') late.fails = {};
+  });
+  const places = cluster.at(1, 2, 3).map((target, at) => ({ target, host: `host-${at + 1}` }));
+  const members = await identifyMembers(places);
+  expect(members.map(({ host }) => host)).toEqual(['host-1', 'host-2', 'host-3']);
 });
