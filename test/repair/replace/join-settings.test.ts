@@ -128,7 +128,11 @@ test('the pod that joins has the volumes of the member, but not its probes or la
 
 test('takes no flags of what a script runs before the real etcd', () => {
   const script = 'etcd &\nuntil grep -qE ready log; do sleep 1; done\nexec etcd --pre-vote\n';
-  const environment = ['ETCD_NAME=m1', 'ETCD_INITIAL_ADVERTISE_PEER_URLS=http://m1:2380'];
+  const environment = [
+    'ETCD_NAME=m1',
+    'ETCD_DATA_DIR=/data',
+    'ETCD_INITIAL_ADVERTISE_PEER_URLS=http://m1:2380',
+  ];
   const { command } = settingsOf({ command: [script], environment, isGuess: true });
   expect(command).toEqual(['etcd', '--pre-vote']);
 });
