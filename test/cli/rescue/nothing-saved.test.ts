@@ -38,7 +38,7 @@ test.skipIf(process.geteuid?.() !== 0)('a disk that fills during the replay is n
     under: ['unshare', '--mount', 'sh', '-ec', mount, to],
   });
   expect(exitCode).toBe(3);
-  expect(stderr).toMatch(/filled up during the replay: .* name another folder with `--to`\.$/);
+  expect(stderr).toMatch(/filled up during the replay: .* use a folder on another disk\.$/);
 });
 
 test('a database that could not be copied is not taken for a lost one', async () => {
