@@ -87,7 +87,7 @@ export default drill.scenario(
     await stage.step(`Cause ${cause} on ${member.name}`, () => actions[cause](stage, member));
     await load.run('1500ms');
     stage.observe('caused', { cause }, member);
-    // The soak ends the run here. Reading the final state would be a large request of its own.
+    // The soak ends the run here. Reading the final state would itself be a large request.
     await load.run('10s');
   },
 );

@@ -15,7 +15,7 @@ export interface Facts extends Logs {
   readonly elections: readonly Election[];
   readonly slowSpells: readonly SlowSpell[];
   outagesAt(fromMs: number, toMs: number): Outage[];
-  /** Only those that nobody planned, and that replaced a leader. */
+  /** Only unplanned elections that replaced a leader. */
   failoversAt(fromMs: number, toMs: number): Election[];
 }
 

@@ -43,7 +43,7 @@ const isLoss = (before: number, after: number): boolean =>
 /** Deletions that follow each other more closely belong together. */
 const oneGoMs = 10_000;
 
-/** The last position that had so many keys. */
+/** The last position with at least this number of keys. */
 interface Level {
   readonly position: Position;
   /** When the cluster fell below it. */

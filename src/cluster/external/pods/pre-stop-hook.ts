@@ -9,7 +9,7 @@ export interface ForRepair {
   readonly runInImage: (command: readonly string[]) => Promise<string | undefined>;
 }
 
-/** Why the `preStop` hook of a pod forbids stopping it. Undefined if it has none, or one that at most sleeps. */
+/** Why the `preStop` hook of a pod forbids stopping it. Undefined if there is no hook, or if the hook only sleeps. */
 export async function whyHookMayRemove(
   etcd: EtcdPod,
   repair?: ForRepair,
