@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { drillHere } from '../../fixtures/drill.ts';
+import { drill, drillHere } from '../../fixtures/drill.ts';
 import { goldenSnapshot, temporaryFolder, written } from '../../fixtures/snapshots.ts';
 
 /** A backup, and a tool that leaves this database if it is asked to raise the revision by 1000. */
@@ -20,6 +20,8 @@ install -D -m 600 ${database} "$snap/db"`;
   const flags = ['--etcdutl', tool, '--bump-revision', '1000'];
   return {
     folder: folder.path,
+    backup,
+    tools: tools.path,
     prepare: (name: string) =>
       drillHere(['restore', backup, '--prepare', join(folder.path, name), ...flags]),
   };
@@ -47,4 +49,14 @@ test.each([
     stderr: expect.stringContaining(message),
   });
   expect(readdirSync(folder)).toEqual(["monday's backup.db"]);
+});
+
+test('takes no tool of a newer minor version unless it is named', async () => {
+  const { folder, backup, tools } = machineWith(goldenSnapshot('prepared'), '3.8.0');
+  const env = { PATH: `${tools}:${process.env['PATH']}` };
+  const words = ['restore', backup, '--prepare', join(folder, 'restore.db')];
+  expect(await drill(words, { env })).toMatchObject({
+    exitCode: 3,
+    stderr: expect.stringContaining('drill found only etcdutl 3.8.0'),
+  });
 });
