@@ -127,6 +127,7 @@ export const commandGroups: Readonly<Record<string, Readonly<Record<string, List
     ),
     setup: listed('Install Docker Engine and the images', () => import('./setup.ts')),
     clean: listed('Remove what crashed runs left behind', () => import('./clean.ts')),
+    completion: listed('Print the tab completion for bash or zsh', () => import('./completion.ts')),
   },
 };
 

@@ -17,7 +17,7 @@ const byHand =
 
 export default command({
   flags: {
-    fault: flag.argument('FAULT', 'Id of a fault; see `drill fault list --on RUN`'),
+    fault: flag.argument('ID', 'Id of a fault; see `drill fault list --on RUN`'),
     on: flag.text('RUN', 'Choose the run, or a file of `drill attach`', { required: true }),
     all: flag.switch('Revert all faults of drill, and start the members that it stopped'),
   },
