@@ -11,8 +11,11 @@ import { openSnapshot } from '../backup/snapshot/open-snapshot.ts';
 import { refuseNewer } from '../backup/snapshot/refuse-newer.ts';
 import { openBackup } from '../backup/take/open-backup.ts';
 import { withNetwork } from '../cluster/started/network.ts';
+import { connectEngine } from '../docker/connect-engine.ts';
+import type { Announce } from '../docker/engine.ts';
 import { ensureEngine } from '../docker/ensure-engine.ts';
 import { ensureToolbox } from '../docker/images/ensure-toolbox.ts';
+import type { ImageContext } from '../docker/images/etcd-image.ts';
 import { resolveEtcdImage } from '../docker/images/resolve-etcd-image.ts';
 import { machineOf } from '../docker/machine.ts';
 import { printSteps } from '../docker/setup/print-steps.ts';
@@ -99,16 +102,17 @@ async function run(flags: RehearseFlags): Promise<JobResult> {
     return { snapshot: await openSnapshot(backup, options), manifest: backup.manifest };
   });
   if (!moment) requireRecent(path, manifest);
-  const engine = withNetwork(await ensureEngine({ env: process.env, announce }), flags);
-  const toolbox = await ensureToolbox({ engine, announce });
+  const context = await imageContextFor(flags, announce);
+  const engine = withNetwork(context.engine, flags);
+  const toolbox = await ensureToolbox(context);
   const release = releaseOf({ summary: snapshot, ...(manifest && { manifest }) }, snapshot.members);
   const image =
     flags.etcd === undefined
-      ? await chooseImage({ engine, announce }, release)
-      : await resolveEtcdImage({ engine, announce, request: flags.etcd });
+      ? await chooseImage(context, release)
+      : await resolveEtcdImage({ ...context, request: flags.etcd });
   refuseNewer(snapshot, image.version);
 
-  const nextMinor = await findNextMinor({ engine, announce }, image.version);
+  const nextMinor = await findNextMinor(context, image.version);
   const plan = { ...settled, snapshot, manifest, nextMinor, changes: replayed?.proof };
   const name = runName('rehearse');
   // The report contains facts about the backup, so only its owner may read it.
@@ -150,6 +154,13 @@ async function run(flags: RehearseFlags): Promise<JobResult> {
   if (exitCode === 0) return { exitCode, snapshot };
   const headline = (await readResult(folder))?.json.headline ?? 'It has no result.';
   return { exitCode, cause: `${headline} See ${join(folder, 'report.html')}` };
+}
+
+/** With `--on`, this machine may be a member of the cluster, so nothing is installed or started on it. */
+async function imageContextFor({ on }: RehearseFlags, announce: Announce): Promise<ImageContext> {
+  const { env } = process;
+  if (on === undefined) return { engine: await ensureEngine({ env, announce }), announce };
+  return { engine: await connectEngine({ env }), announce, mayInstall: false };
 }
 
 /** The result of the replay lasts only as long as `opened`: a timer would fill the disk with them. */

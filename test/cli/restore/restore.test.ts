@@ -1,11 +1,12 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { drill, drillHere } from '../../fixtures/drill.ts';
 import { freePort } from '../../fixtures/free-port.ts';
+import { hostWithoutDocker } from '../../fixtures/host-without-docker.ts';
 import { temporaryFolder, withPeers, written } from '../../fixtures/snapshots.ts';
 
 /** A backup of one member at this port, and a tool that writes down its arguments instead of a database. */
@@ -154,26 +155,12 @@ test.skipIf(process.getuid?.() !== 0)(
   'installs and starts no Docker on a host without a tool',
   async () => {
     using folder = temporaryFolder();
-    for (const program of ['apt-get', 'systemctl', 'dockerd'])
-      writeFileSync(join(folder.path, program), '#!/bin/sh\ntouch "$0.called"; exit 1', {
-        mode: 0o700,
-      });
     const peerUrl = `http://127.1:${await freePort()}`;
     const file = written(folder.path, withPeers(peerUrl));
-    // Hides the socket of this machine's engine, and its tools.
-    const hide =
-      'mount -t tmpfs tmpfs /run; for tool in etcdutl etcdctl; do ! path=$(command -v $tool) || mount --bind /dev/null $path; done; exec "$@"';
+    const host = hostWithoutDocker(folder.path);
     const ended = await drill(
       ['restore', file, '--member', `default=${peerUrl}=${folder.path}/data`, '--yes'],
-      {
-        under: ['unshare', '--mount', 'sh', '-ec', hide, 'sh'],
-        env: {
-          PATH: `${folder.path}:${process.env['PATH']}`,
-          DRILL_NO_SETUP: '',
-          DOCKER_HOST: '',
-          DOCKER_CONTEXT: '',
-        },
-      },
+      host.options,
     );
     expect(ended).toMatchObject({
       exitCode: 3,
@@ -181,7 +168,7 @@ test.skipIf(process.getuid?.() !== 0)(
         'No Docker Engine is running on this machine, and a restore neither installs nor starts one. Name the `etcdutl` of your etcd (before 3.5, its `etcdctl`) with `--etcdutl FILE`: it is in the same release archive and image as etcd.',
       ),
     });
-    expect(readdirSync(folder.path).filter((name) => name.endsWith('.called'))).toEqual([]);
+    expect(host.called()).toEqual([]);
   },
   30_000,
 );
