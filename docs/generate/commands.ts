@@ -13,7 +13,7 @@ export async function commandsPage(): Promise<string[]> {
   );
   return [
     '# Commands',
-    '`drill COMMAND --help` prints the same.',
+    '`drill help COMMAND` and `drill COMMAND --help` print the same.',
     ...Object.entries(commandGroups).flatMap(([title, group]) => [
       `**${title}**`,
       table(

@@ -11,7 +11,12 @@ export const probeFields = z.strictObject({
   http: oneOrMore
     .optional()
     .describe('A URL that must answer with a status of 2xx. `${NAME}` is an environment variable'),
-  method: z.enum(['GET', 'POST', 'PUT']).optional().describe('http: the method; default GET'),
+  method: z
+    .string()
+    .toUpperCase()
+    .pipe(z.enum(['GET', 'POST', 'PUT']))
+    .optional()
+    .describe('http: GET, POST or PUT, in upper or lower case; default GET'),
   run: oneOrMore.optional().describe('A command for `sh` that must exit with 0'),
   in: oneOrMore
     .optional()

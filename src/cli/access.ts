@@ -1,5 +1,5 @@
 import { resolveSrv } from 'node:dns/promises';
-import type { MemberLocation } from '../cluster/external/identify-members.ts';
+import type { ClusterFile } from '../cluster/external/cluster-file.ts';
 import type { EtcdTarget } from '../etcd/client.ts';
 import { unixPrefix } from '../etcd/connection.ts';
 import { endpointOf, endpointPattern } from '../etcd/endpoint.ts';
@@ -22,61 +22,23 @@ export const accessFlags = inGroup('Access', {
 
 export type AccessFlags = Partial<FlagValues<typeof accessFlags>>;
 
-/** The cluster that a command is about, if drill did not start it. */
-export const on = flag.text('FILE', 'Use the cluster in this file of `drill attach --save`');
-
-type Named = AccessFlags & {
-  readonly endpoints?: string | undefined;
-  readonly on?: string | undefined;
-};
-
-/** The members in `--endpoints` or `--on`, or else those that `etcdctl` would use. */
-export async function readTargets(given: Named, env: NodeJS.ProcessEnv): Promise<EtcdTarget[]> {
-  const names = ['endpoints', 'on', 'discovery-srv', 'cacert', 'cert', 'key'] as const;
-  const flags = [
-    ...names.flatMap((name) => (given[name] === undefined ? [] : [`--${name}`, given[name]])),
-    ...(given['insecure-skip-tls-verify'] ? ['--insecure-skip-tls-verify'] : []),
-  ];
-  return (await targetsIn(given, env)).map((target) => ({ ...target, flags }));
-}
-
-async function targetsIn(given: Named, env: NodeJS.ProcessEnv): Promise<EtcdTarget[]> {
-  const { on: file, 'discovery-srv': domain = env['ETCDCTL_DISCOVERY_SRV'] } = given;
-  if (given.endpoints !== undefined && file !== undefined)
-    throw new DrillError('`--endpoints` and `--on` both name a cluster. Remove one.');
-  if (file !== undefined) return (await readPlaces(given, env)).map(({ target }) => target);
+/** The members in `--endpoints` or in DNS, or else those that `etcdctl` would use. */
+export async function endpointsNamed(
+  given: AccessFlags & { readonly endpoints?: string | undefined },
+  env: NodeJS.ProcessEnv,
+): Promise<EtcdTarget[]> {
+  const { 'discovery-srv': domain = env['ETCDCTL_DISCOVERY_SRV'] } = given;
   const endpoints =
     given.endpoints ?? (domain === undefined ? env['ETCDCTL_ENDPOINTS'] : await discovered(domain));
   if (endpoints === undefined)
     throw new DrillError(
-      'Name the cluster with `--endpoints HOST:PORT,…` or ETCDCTL_ENDPOINTS, or with `--on FILE` and a file of `drill attach --save`.',
+      'Name the cluster with `--on`, as in `--on ssh:etcd-1,etcd-2,etcd-3`, or with `--endpoints HOST:PORT,…` or ETCDCTL_ENDPOINTS.',
     );
   const isVariable = given.endpoints === undefined && domain === undefined;
   return readEndpoints(endpoints, given, env, isVariable ? 'ETCDCTL_ENDPOINTS=' : undefined);
 }
 
-/** The members in the file of `--on`; none without it. Flags override the file, but the variables of `etcdctl` do not. */
-export async function readPlaces(given: Named, env: NodeJS.ProcessEnv): Promise<MemberLocation[]> {
-  const { on: file } = given;
-  if (file === undefined) return [];
-  // It needs the clients for Docker, ssh and Kubernetes, which take long to load.
-  const { parseClusterFile, readClusterFile } = await import('../cluster/external/cluster-file.ts');
-  const tls = readTls(given, {});
-  const hasLogin = given.user !== undefined || given['password-file'] !== undefined;
-  const user = given.user ?? parseClusterFile(file).user;
-  const credentials = hasLogin && readCredentials({ ...given, ...(user && { user }) }, env);
-  const places = await readClusterFile(file, env, {
-    ...(tls && { tls }),
-    ...(credentials && { credentials }),
-  });
-  if (hasCertificates(given) && places.every(({ target }) => target.tls === undefined))
-    throw new DrillError(
-      `The cluster in ${file} has no TLS, but certificates are given. Write https:// in its endpoints, or remove \`--cacert\`, \`--cert\` and \`--key\`.`,
-    );
-  return places;
-}
-
-const hasCertificates = ({ cacert, cert, key }: AccessFlags): boolean =>
+export const hasCertificates = ({ cacert, cert, key }: AccessFlags): boolean =>
   [cacert, cert, key].some((file) => file !== undefined);
 
 /** The client URLs of a cluster, from DNS. */
@@ -154,6 +116,16 @@ export function readTls(given: AccessFlags, env: NodeJS.ProcessEnv): EtcdTarget[
     ...requireUsableTls(files, (part) => `\`${settings[part]?.text}\``),
     ...(acceptsAny && { rejectUnauthorized: false }),
   };
+}
+
+/** The paths of the certificates, for a cluster file. */
+export function tlsPaths(given: AccessFlags, env: NodeJS.ProcessEnv): ClusterFile['tls'] {
+  const [ca, cert, key] = (['cacert', 'cert', 'key'] as const).map(
+    (name) => setting(name, given, env)?.path,
+  );
+  return (ca ?? cert)
+    ? { ...(ca && { ca }), ...(cert && { cert }), ...(key && { key }) }
+    : undefined;
 }
 
 /** The password is never a flag: every user of the machine can read the command line. */

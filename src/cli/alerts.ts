@@ -28,8 +28,8 @@ import { screen, warnings } from './screen.ts';
 import { writableFolder } from './writable-folder.ts';
 
 const alertsFlags = {
-  file: flag.argument('FILE', 'Alert rules of Prometheus', { required: true }),
-  only: flag.list('NAME', 'Test only the rules of this name'),
+  file: flag.argument('FILE', 'A file with Prometheus alert rules', { required: true }),
+  only: flag.list('NAME', 'Test only the alert with this name'),
   etcd: flag.text('VERSION', 'Choose the etcd version', {
     otherwise: `etcd ${defaultEtcdVersion}`,
   }),
@@ -37,20 +37,20 @@ const alertsFlags = {
   workers: flag.integer({ min: 1, max: 100 }, 'Run N clusters at a time', {
     otherwise: 'by cores',
   }),
-  resume: flag.text('DIR', 'Run only the tests that are missing in the results in DIR'),
+  resume: flag.text('DIR', 'Continue the results in DIR with the tests that they lack'),
   output: flag.text('DIR', 'Write the results to a new folder in DIR', { otherwise: 'reports' }),
 } as const satisfies FlagTable;
 
 export default command({
   flags: alertsFlags,
   examples: {
-    'alerts rules.yaml': 'Test every rule with a fault, and in quiet times',
-    'alerts rules.yaml --only EtcdNoLeader': 'Test the rules of one name',
+    'alerts rules.yaml': 'Test that each rule fires under a fault, and stays quiet without one',
+    'alerts rules.yaml --only EtcdNoLeader': 'Test one alert',
   },
   exitCodes: {
-    0: 'Every rule is right',
-    1: 'A rule is wrong',
-    2: 'A rule is right in part, or is not decided',
+    0: 'Every rule passed',
+    1: 'A rule failed',
+    2: 'A rule passed only in part, or is inconclusive',
     4: 'A run could not remove a fault or container',
   },
   run: async (flags) => {

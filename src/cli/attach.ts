@@ -14,6 +14,7 @@ import { votersAmong } from '../cluster/external/spec-of.ts';
 import type { SurveyedMember } from '../cluster/external/survey.ts';
 import { whyNotWrite } from '../cluster/external/warnings.ts';
 import type { Login } from '../diagnosis/commands.ts';
+import type { RepairFile } from '../diagnosis/down/repair-commands.ts';
 import { askForAccess } from '../etcd/read-access.ts';
 import { faultKinds } from '../faults/registry.ts';
 import { quoted } from '../lib/advice.ts';
@@ -21,37 +22,30 @@ import { amount, visible } from '../lib/format.ts';
 import { beginRepairChecks, repairsFor } from '../repair/check-repairs.ts';
 import { drillsFor } from '../run/external-drills.ts';
 import { accessFlags } from './access.ts';
-import { findNamed } from './attach/named-cluster.ts';
+import { findAttached } from './attach/find-attached.ts';
 import { outageLines } from './attach/outage-lines.ts';
 import { repairLines } from './attach/repair-lines.ts';
 import { roleLines } from './attach/role-lines.ts';
 import { tableOf } from './attach/table.ts';
 import { command } from './command.ts';
+import { wordsFor } from './command-line.ts';
 import { loginOf } from './diagnose/login.ts';
 import { flag } from './flag.ts';
-import { type FlagValues, inGroup } from './flags.ts';
+import type { FlagValues } from './flags.ts';
+import { areEndpoints, directCluster } from './on/direct-cluster.ts';
+import { fileToSave } from './on/file-for-repairs.ts';
+import { clusterNote, podFlags } from './on/flags.ts';
+import { withContext } from './on/read-named.ts';
 import { program, say } from './screen.ts';
 import { surveyPlaces } from './shared-cluster.ts';
 
 const flags = {
-  cluster: flag.argument(
-    'CLUSTER',
-    'compose:PROJECT, k8s:NAMESPACE/STATEFULSET, or a file of `--save`',
-  ),
-  hosts: flag.text('HOST,...', 'Find the members on these hosts, with `ssh`'),
+  cluster: flag.argument('CLUSTER', 'Where the members run, or a cluster file'),
+  hosts: flag.text('HOST,...', 'Find the members on these hosts, like ssh:HOST,…'),
   label: flag.text('KEY=VALUE', 'Find the containers, or pods in k8s:NAMESPACE, with this label'),
   endpoints: flag.text('HOST:PORT,...', 'Name the members by client port'),
-  save: flag.text('FILE', 'Write the cluster to FILE, for `--on FILE`'),
-  ...inGroup('Pods', {
-    context: flag.text('NAME', 'Use this context of the kubeconfig', {
-      otherwise: 'the current one',
-    }),
-    toolbox: flag.text(
-      'IMAGE',
-      'Use this image of `drill setup --toolbox` for ephemeral containers',
-    ),
-    secret: flag.text('NAME', 'Take the client certificate or the password from this Secret'),
-  }),
+  save: flag.text('FILE', 'Write a cluster file, which repairs and faults need'),
+  ...podFlags,
   ...accessFlags,
 } as const;
 type Flags = FlagValues<typeof flags>;
@@ -60,22 +54,23 @@ export default command({
   flags,
   examples: {
     'attach compose:staging --save staging.yaml': 'Find the etcd containers of a Compose project',
-    'attach --hosts etcd-1,etcd-2,etcd-3 --save staging.yaml': 'Find etcd on three hosts',
+    'attach ssh:etcd-1,etcd-2,etcd-3 --save staging.yaml': 'Find etcd on three hosts',
     'attach k8s:shop/etcd --save staging.yaml': 'Find the pods of a StatefulSet, with `kubectl`',
     'run partition --on staging.yaml': 'Then run a drill on them',
   },
   notes: [
-    'It changes nothing. On hosts it finds systemd units, kubeadm, k3s and RKE2, with their certificates. It needs root there, or `sudo -n`.',
-    'If a host runs several etcds, choose one by client port or unit: `--hosts etcd-1/2379,etcd-2/etcd-b`.',
+    clusterNote,
+    'It changes nothing. On hosts, it finds etcd and its certificates in systemd units, kubeadm, k3s and RKE2. It needs root there, or `sudo -n`.',
+    'If a host runs several etcds, choose one by client port or unit: `ssh:etcd-1/2379,etcd-2/etcd-b`.',
     'If members are down, it says why and what to do, and `--save` writes a file for `replace`, `rescue` and `restore`.',
-    'With endpoints alone, drill can judge a cluster and take backups, but break nothing.',
+    'With client ports alone, drill can diagnose a cluster and take backups, but cannot inject faults or repair it.',
   ],
   exitCodes: {
     0: 'The cluster was found, even if members are down',
-    3: 'It was not found, or is incomplete',
+    3: 'The cluster was not found, or some of its members were not named',
   },
   run: async (given) => {
-    const found = await findNamed(given);
+    const found = await findAttached(given, process.env);
     let attendance: Attendance | undefined;
     const examine = async (): Promise<Examined> => {
       attendance = await readAttendance(found.places);
@@ -130,12 +125,22 @@ async function printRunning(given: Flags, { places }: Found): Promise<Examined> 
   };
 }
 
-function printOutage(given: Flags, { places }: Found, attendance: Attendance): Examined {
-  const file = given.save ?? fileIn(given);
-  print(outageLines(places, attendance, file ?? 'cluster.yaml'));
-  if (file === undefined)
-    print(['', 'For `--on`, first run this again with `--save cluster.yaml`.']);
+function printOutage(given: Flags, found: Found, attendance: Attendance): Examined {
+  const { places } = found;
+  print(outageLines(places, attendance, repairFile(given, found)));
   return { places, next: (saved) => [`Saved to ${saved}.`] };
+}
+
+function repairFile(given: Flags, found: Found): RepairFile {
+  const { cluster, hosts, label } = given;
+  const clusterFile = given.save ?? fileIn(given);
+  if (clusterFile !== undefined) return { clusterFile };
+  const naming = wordsFor(flags, {
+    ...(cluster && { cluster }),
+    ...(hosts && { hosts }),
+    ...(label && { label }),
+  });
+  return fileToSave(naming, withContext(cluster, given, found), process.env);
 }
 
 /** Repairs need the file even if etcd cannot be asked. The cause may be a missing flag, so no file is replaced. */
@@ -154,7 +159,7 @@ const withoutRoot =
   'drill is not logged in with the role root, so it cannot take backups or replace members. Drills need write access to the prefix `drill/`, which was not checked.';
 
 const fileIn = ({ cluster }: Flags): string | undefined =>
-  /^(?:compose|k8s):/.test(cluster ?? '') ? undefined : cluster;
+  directCluster(cluster) || areEndpoints(cluster ?? '') ? undefined : cluster;
 
 const loginFor = (given: Flags): Login => loginOf({ ...given, on: fileIn(given) }, process.env);
 

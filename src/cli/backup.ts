@@ -8,7 +8,7 @@ import type { Backup } from '../backup/take/take-backup.ts';
 import { takeFromAny } from '../backup/take/take-from-any.ts';
 import { type EtcdTarget, openClient } from '../etcd/client.ts';
 import { DrillError, exitCode } from '../lib/errors.ts';
-import { accessFlags, on, readTargets } from './access.ts';
+import { accessFlags } from './access.ts';
 import { reportAndRotate } from './backup/report-and-rotate.ts';
 import {
   type JobResult,
@@ -19,6 +19,8 @@ import {
 import { missingV2Keys } from './backup/v2-keys.ts';
 import { command, json } from './command.ts';
 import { interruptSignal } from './interrupt.ts';
+import { type ClusterFlags, clusterNote, on, podFlags } from './on/flags.ts';
+import { readNamed, readTargets } from './on/read-named.ts';
 import { privateFolder } from '../lib/private-folder.ts';
 import { writableFolder } from './writable-folder.ts';
 import { print, say, warnings } from './screen.ts';
@@ -37,9 +39,10 @@ const backupFlags = {
   'from-survivor': flag.switch('Back up a member whose cluster has lost its quorum'),
   keep: flag.text('AGE', 'Then remove backups older than AGE, for example 36h, 7d or 4w'),
   'keep-last': flag.text('N', 'Then remove all but the newest N backups'),
-  'without-v2': flag.switch('Accept that a backup lacks the data of the v2 API'),
+  'without-v2': flag.switch('Accept that the backup lacks the v2 data'),
   json,
   ...unattendedFlags,
+  ...podFlags,
   ...accessFlags,
 } as const;
 type Flags = FlagValues<typeof backupFlags>;
@@ -50,11 +53,12 @@ export default command({
     'backup --endpoints 10.0.0.1:2379,10.0.0.2:2379 --to /backups --keep 7d':
       'Back up a cluster, and keep the backups of a week',
     'backup --follow --on prod.yaml --to /backups --keep 7d':
-      'Keep every moment of a week restorable',
+      'Back up continuously, so that any moment of the last week can be restored',
   },
   notes: [
-    'A plain backup is a full one: if the cluster is lost, so are all writes after it. `--follow` and `--incremental` also save the changes since, and take full backups by themselves.',
-    'With both `--keep` and `--keep-last`, a backup is removed only if neither keeps it. The new backup, those of other clusters (even with the same id), and files without a manifest are never removed. A cluster that drill restored from a backup in DIR counts as the same one.',
+    clusterNote,
+    'By default, drill takes one full backup. If the cluster is lost, so are all later writes. `--follow` and `--incremental` save those writes, too, and take full backups when needed.',
+    'With both `--keep` and `--keep-last`, a backup is removed only if neither keeps it. drill never removes the new backup, backups of other clusters (even with the same id), or files without a manifest. A cluster that drill restored from a backup in DIR counts as the same cluster.',
   ],
   exitCodes: {
     0: 'The backup was taken and verified, or `--follow` was stopped',
@@ -113,13 +117,17 @@ function refuseConflicts(flags: Flags): void {
 async function saveChanges(flags: Flags): Promise<JobResult> {
   refuseConflicts(flags);
   const retention = readRetention(flags.keep, flags['keep-last']);
-  let targets: EtcdTarget[] = [];
+  let targets: readonly EtcdTarget[] = [];
+  let naming: ClusterFlags = flags;
   const { followChanges } = await import('./backup/follow-changes.ts');
   const request = {
     folder: writableFolder(resolve(flags.to), '--to', privateFolder),
     isOnce: flags.incremental,
     retention,
-    readTargets: async () => (targets = await readTargets(flags, process.env)),
+    readTargets: async () => {
+      ({ targets, flags: naming } = await readNamed(naming, process.env));
+      return targets;
+    },
     missingIn: (backup: Backup) => missingIn(backup, targets, flags),
   };
   return followChanges(request, flags);

@@ -11,8 +11,8 @@ import { flag } from './flag.ts';
 
 export default command({
   flags: {
-    runs: flag.arguments('RUN', 'Remove these runs, even if they are alive'),
-    all: flag.switch('Remove live and kept runs too, unless RUN is given'),
+    runs: flag.arguments('RUN', 'Remove these runs, even if they are still running'),
+    all: flag.switch('Also remove live and kept runs; ignored if RUN is given'),
   },
   examples: {
     clean: 'Remove crashed runs, and list the others',

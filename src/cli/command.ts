@@ -21,16 +21,20 @@ interface Described {
 export function command<const T extends FlagTable>({
   run,
   onBadFlags,
+  checkWords,
   ...described
 }: Described & {
   readonly flags: T;
   /** Ends with 0 unless it returns another code or throws. */
   readonly run: (flags: FlagValues<T>) => Promise<number | void> | void;
+  /** May refuse the words with a better message than their flags would get. */
+  readonly checkWords?: (name: string, flags: FlagTable, words: readonly string[]) => void;
   /** Hears of words that cannot be read as flags, before the command ends with that error. */
   readonly onBadFlags?: (words: readonly string[], error: unknown) => Promise<unknown>;
 }): Command {
   const read = async (name: string, words: readonly string[]): Promise<FlagValues<T>> => {
     try {
+      checkWords?.(name, described.flags, words);
       return readFlags(name, described.flags, words);
     } catch (error) {
       await onBadFlags?.(words, error);

@@ -12,14 +12,17 @@ const listed = (summary: Listed['summary'], load: Listed['load']): Listed => ({ 
 /** Every command, in the groups in which the help shows them. */
 export const commandGroups: Readonly<Record<string, Readonly<Record<string, Listed>>>> = {
   'Break a cluster': {
-    run: listed('Start a cluster, break it, and check what it kept', () => import('./run.ts')),
+    run: listed('Start a cluster, break it, and check what survives', () => import('./run.ts')),
     compare: listed('Compare two versions of etcd on this machine', () => import('./compare.ts')),
-    shrink: listed('Reduce a failed run of `chaos` to what it takes', () => import('./shrink.ts')),
+    shrink: listed(
+      'Reduce a failed `chaos` run to the steps that matter',
+      () => import('./shrink.ts'),
+    ),
     alerts: listed('Test alert rules with faults', () => import('./alerts.ts')),
     init: listed('Write a first scenario and a configuration', () => import('./init.ts')),
     list: listed('List the drills and their parameters', () => import('./list.ts')),
-    up: listed('Start a cluster for experiments by hand', () => import('./up.ts')),
-    down: listed('Remove the clusters of `drill up`', () => import('./down.ts')),
+    up: listed('Start a cluster for manual experiments', () => import('./up.ts')),
+    down: listed('Remove clusters that `drill up` started', () => import('./down.ts')),
     attach: listed(
       'Find a running cluster, and show what drill can do there',
       () => import('./attach.ts'),
@@ -39,7 +42,7 @@ export const commandGroups: Readonly<Record<string, Readonly<Record<string, List
   },
   'Game days': {
     'gameday check': listed(
-      'Rehearse a plan without breaking anything',
+      'Check a plan without breaking anything',
       () => import('./gameday/check.ts'),
     ),
     'gameday run': listed(
@@ -55,7 +58,7 @@ export const commandGroups: Readonly<Record<string, Readonly<Record<string, List
       () => import('./gameday/stop.ts'),
     ),
     'gameday serve': listed(
-      'Run the plans of a folder on schedule',
+      'Run the plans in a folder on their schedules',
       () => import('./gameday/serve.ts'),
     ),
     'gameday schedule': listed(
@@ -64,13 +67,13 @@ export const commandGroups: Readonly<Record<string, Readonly<Record<string, List
     ),
   },
   'Recovery training': {
-    train: listed('Repair a broken cluster, with hints', () => import('./train.ts')),
+    train: listed('Practise repairing a broken cluster, with hints', () => import('./train.ts')),
     'train join': listed(
       'Open another terminal in a running exercise',
       () => import('./train/join.ts'),
     ),
     'train verify': listed(
-      'Verify that solutions repair and wrong fixes do not',
+      'Test the exercises with right and wrong repairs',
       () => import('./train/verify.ts'),
     ),
   },
@@ -79,7 +82,10 @@ export const commandGroups: Readonly<Record<string, Readonly<Record<string, List
       summary: 'Say what is wrong with a cluster, and what to do',
       load: () => import('./diagnose.ts'),
     },
-    explain: listed('Say from the logs what happened, and why', () => import('./explain.ts')),
+    explain: listed(
+      'Explain an incident from the logs of the members',
+      () => import('./explain.ts'),
+    ),
   },
   'Back up, restore, upgrade': {
     rehearse: listed(
@@ -87,13 +93,19 @@ export const commandGroups: Readonly<Record<string, Readonly<Record<string, List
       () => import('./rehearse.ts'),
     ),
     backup: listed('Take a verified backup of a cluster', () => import('./backup.ts')),
-    'backup verify': listed('Verify a backup or a folder', () => import('./backup/verify.ts')),
+    'backup verify': listed(
+      'Verify a backup file, or a folder of backups',
+      () => import('./backup/verify.ts'),
+    ),
     recover: listed('Write back keys that were deleted by mistake', () => import('./recover.ts')),
     rescue: listed(
       'Rebuild a backup from the files of members that are down',
       () => import('./rescue.ts'),
     ),
-    restore: listed('Restore a cluster from a backup, or undo that', () => import('./restore.ts')),
+    restore: listed(
+      'Restore a cluster from a backup, or undo a restore',
+      () => import('./restore.ts'),
+    ),
     'restore verify': listed(
       'Compare a restored cluster with its backup, key by key',
       () => import('./restore/verify.ts'),
@@ -110,7 +122,7 @@ export const commandGroups: Readonly<Record<string, Readonly<Record<string, List
   'Read results': {
     merge: listed('Merge the results of many runs into one', () => import('./merge.ts')),
     show: listed('Watch running drills and read reports in a browser', () => import('./show.ts')),
-    report: listed('Write the reports of a recorded run again', () => import('./report.ts')),
+    report: listed('Regenerate the reports of a recorded run', () => import('./report.ts')),
     history: listed(
       'Print the recorded operations of a run as JSON Lines',
       () => import('./history.ts'),

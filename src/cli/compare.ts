@@ -24,14 +24,14 @@ export default command({
     baseline: flag.text('VERSION', 'Choose the version that you run now', {
       otherwise: `etcd ${defaultEtcdVersion}`,
     }),
-    candidate: flag.text('VERSION', 'Choose the version to compare it with', {
+    candidate: flag.text('VERSION', 'Choose the version to compare with the baseline', {
       otherwise: 'the same',
     }),
-    'baseline-cluster': flag.list('FIELD=VALUE', 'Set a field of the cluster that you run now'),
-    'candidate-cluster': flag.list('FIELD=VALUE', 'Set a field of the cluster to compare it with'),
+    'baseline-cluster': flag.list('FIELD=VALUE', 'Set a cluster field for the baseline only'),
+    'candidate-cluster': flag.list('FIELD=VALUE', 'Set a cluster field for the candidate only'),
     'baseline-set': flag.list('KEY=VALUE', 'Set a parameter of the drill for the baseline only'),
     'candidate-set': flag.list('KEY=VALUE', 'Set a parameter of the drill for the candidate only'),
-    runs: flag.integer({ min: 1, max: mostRuns }, 'Run every drill N times with each', {
+    runs: flag.integer({ min: 1, max: mostRuns }, 'Run every drill N times on each side', {
       default: '15',
     }),
     members,
@@ -51,16 +51,16 @@ export default command({
     'compare --baseline 3.7.5 --candidate dir:./bin kill': 'Compare your own build',
     'compare throughput --candidate-cluster snapshotCount=100000':
       'Does this setting make writes faster here?',
-    'compare throughput --candidate-set puts=100': 'What do large transactions bring?',
+    'compare throughput --candidate-set puts=100': 'Do large transactions raise the throughput?',
   },
   notes: [
-    'Both sides run in turn, one cluster at a time, with the short settings of each drill. Keep the machine quiet meanwhile.',
+    'Baseline and candidate take turns, one cluster at a time, with the short settings of each drill. Keep the machine idle meanwhile.',
     etcdSources,
   ],
   exitCodes: {
     0: 'Nothing got worse',
     1: 'A figure got worse, or a check failed',
-    2: 'A figure needs more runs, only one side has it, or drill could send no more',
+    2: 'Inconclusive: a figure needs more runs or is missing on one side, or drill itself limited the throughput',
     130: 'Interrupted; continue with `--resume`',
   },
   run: async ({ drills, baseline = defaultEtcdVersion, candidate = baseline, runs, ...flags }) => {

@@ -2,7 +2,6 @@ import { machineName } from '../cluster/external/identify-members.ts';
 import { machinesIn } from '../cluster/external/machines.ts';
 import { outageOf, readAttendance, showsOutage } from '../cluster/external/read-attendance.ts';
 import { ifBroken } from '../etcd/broken-cluster.ts';
-import type { EtcdTarget } from '../etcd/client.ts';
 import {
   type Diagnosis,
   diagnose,
@@ -23,7 +22,7 @@ import { DrillError, type ExitCode, exitCode, ifForUser } from '../lib/errors.ts
 import { nameList } from '../lib/listed.ts';
 import { visible } from '../lib/format.ts';
 import { beginRepairChecks } from '../repair/check-repairs.ts';
-import { accessFlags, on, readPlaces, readTargets } from './access.ts';
+import { accessFlags } from './access.ts';
 import { command, json } from './command.ts';
 import { brokenText, diagnosisText } from './diagnose/diagnosis-text.ts';
 import { loginOf } from './diagnose/login.ts';
@@ -32,6 +31,9 @@ import { peerPortsOf } from './diagnose/peer-ports.ts';
 import { readBackups } from './diagnose/read-backups.ts';
 import { readSavedState, saveState } from './diagnose/saved-state.ts';
 import type { FlagTable, FlagValues } from './flags.ts';
+import { fileForRepairs } from './on/file-for-repairs.ts';
+import { clusterNote, on, podFlags } from './on/flags.ts';
+import { type NamedCluster, readNamed } from './on/read-named.ts';
 import { screen, warnings } from './screen.ts';
 
 /** etcd measures the round trips between members every 30 s. */
@@ -44,7 +46,7 @@ const flags = {
     help: 'Name one member; the cluster lists the others',
   },
   on,
-  quick: { kind: 'switch', help: 'Do not watch the cluster for 40 s: skips what needs that' },
+  quick: { kind: 'switch', help: 'Skip the 40 s in which drill measures speed and growth' },
   backup: {
     kind: 'text',
     value: 'DIR',
@@ -54,7 +56,12 @@ const flags = {
   verbose: { kind: 'switch', help: 'Also print the checks that passed' },
   json,
   save: { kind: 'text', value: 'FILE', help: 'Write what was read to FILE, for `--from`' },
-  from: { kind: 'text', value: 'FILE', help: 'Judge a saved cluster instead of a running one' },
+  from: {
+    kind: 'text',
+    value: 'FILE',
+    help: 'Diagnose a file from `--save` instead of a live cluster',
+  },
+  ...podFlags,
   ...accessFlags,
 } as const satisfies FlagTable;
 type Flags = FlagValues<typeof flags>;
@@ -62,11 +69,15 @@ type Flags = FlagValues<typeof flags>;
 export default command({
   flags,
   examples: {
-    'diagnose --endpoints 10.0.0.1:2379': 'Ask what is wrong with a cluster, and what to do',
-    'diagnose --on staging.yaml --verbose': 'Also check the hosts, and whether repairs would work',
-    'diagnose --endpoints 10.0.0.1:2379 --save state.json': 'Save what somebody else should judge',
+    'diagnose --on ssh:etcd-1,etcd-2,etcd-3':
+      'Find out what is wrong, even if all members are down',
+    'diagnose --endpoints 10.0.0.1:2379':
+      'Check what the client ports show, without access to the hosts',
+    'diagnose --endpoints 10.0.0.1:2379 --save state.json':
+      'Save the state of the cluster for a second opinion',
   },
   notes: [
+    clusterNote,
     'It only reads: status, members, alarms, metrics, certificates, a few keys of each prefix, and hashes of up to 256 MiB of data. A saved file has addresses and prefixes of keys, but no keys, values or passwords.',
   ],
   exitCodes: {
@@ -103,22 +114,22 @@ function report(diagnosis: Diagnosis, lines: readonly string[], given: Flags): E
 
 /** The state of the cluster, or a diagnosis if it is too broken to be read. */
 async function examine(given: Flags): Promise<ClusterState | Diagnosis> {
-  const named = await readTargets(given, process.env);
-  const { on: clusterFile } = given;
-  if (clusterFile !== undefined) return examineFile(clusterFile, named, given);
+  const named = await readNamed(given, process.env);
+  if (given.on !== undefined) return examineMachines(given.on, named, given);
   const state = await read(named, given).catch(ifForUser);
   if (!(state instanceof DrillError)) return state;
-  const expired = await findExpiredPeers(named.flatMap(usualPeerPort));
+  const expired = await findExpiredPeers(named.targets.flatMap(usualPeerPort));
   return expired.length > 0 ? onlyProblems(expired) : diagnoseBroken(ifBroken(state));
 }
 
 /** The same with what hosts, containers or pods show. */
-async function examineFile(
-  clusterFile: string,
-  named: readonly EtcdTarget[],
+async function examineMachines(
+  cluster: string,
+  named: NamedCluster,
   given: Flags,
 ): Promise<ClusterState | Diagnosis> {
-  const places = await readPlaces(given, process.env);
+  const { places } = named;
+  const file = fileForRepairs(cluster, named.flags, process.env);
   const repairChecks = places.some(machineName) ? beginRepairChecks(places) : undefined;
   const [state, attendance, disks] = await Promise.all([
     read(named, given).catch(ifForUser),
@@ -126,9 +137,9 @@ async function examineFile(
     lookAtDisks(places),
   ]);
   // Every rule would take the empty cluster for the right one.
-  const stranded = explainStranded(disks, clusterFile);
+  const stranded = explainStranded(disks, file);
   if (stranded.length > 0) return onlyProblems(stranded);
-  const outage = outageOf(attendance, clusterFile, places.length);
+  const outage = outageOf(attendance, file, places.length);
   if (state instanceof DrillError) {
     const expired = outage.hasQuorum ? [] : await findExpiredPeers(await peerPortsOf(places));
     const down = showsOutage(attendance) ? explainOutage(outage) : [];
@@ -147,14 +158,14 @@ async function examineFile(
   };
 }
 
-async function read(named: readonly EtcdTarget[], given: Flags): Promise<ClusterState> {
+async function read(named: NamedCluster, given: Flags): Promise<ClusterState> {
   const beganMs = Date.now();
   if (!given.quick && process.stderr.isTTY)
     warnings.write(`Watching the cluster for ${watchMs / 1000} s …\n`);
-  const cluster = await readCluster(named, {
+  const cluster = await readCluster(named.targets, {
     watchMs: given.quick ? 0 : watchMs,
     comparesValues: true,
-    machineOf: machinesIn(await readPlaces(given, process.env)),
+    machineOf: machinesIn(named.places),
   });
   const { state, voter, answering } = cluster;
   const backups = await readBackups(cluster, given.backup, beganMs);
@@ -162,7 +173,7 @@ async function read(named: readonly EtcdTarget[], given: Flags): Promise<Cluster
   const maySample = voter && !backups.finds?.lostKeys;
   return {
     ...state,
-    ...loginOf(given, process.env),
+    ...loginOf(named.flags, process.env, named.tls),
     ...(await readDowngrade(state, voter)),
     ...(maySample && { prefixes: await readPrefixes(voter) }),
     ...((await readV2Keys(answering)) === 'some' && { v2Keys: 'some' as const }),

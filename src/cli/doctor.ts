@@ -7,8 +7,8 @@ import { screen } from './screen.ts';
 export default command({
   flags: { json },
   exitCodes: {
-    0: 'Nothing that `drill run partition` needs is known to be missing',
-    3: 'Something that it needs is missing',
+    0: 'As far as drill can tell, `drill run partition` can run here',
+    3: 'Something that a drill needs is missing',
   },
   run: async ({ json: asJson }) => {
     const findings = await examine(process.env);

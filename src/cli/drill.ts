@@ -1,5 +1,5 @@
 import { DrillError, exitCode, messageOf } from '../lib/errors.ts';
-import { nearest } from '../lib/parameters.ts';
+import { didYouMean, suggest } from '../lib/suggest.ts';
 import { drillVersion } from '../lib/version.ts';
 import type { Command } from './command.ts';
 import { commands } from './commands.ts';
@@ -9,10 +9,18 @@ import { say, warnings } from './screen.ts';
 /** Performs the command line after `drill`, prints its output or error, and returns the exit code. */
 export async function drill(words: readonly string[]): Promise<number> {
   try {
-    return await perform(words);
+    return await perform(withHelpFlag(words));
   } catch (error) {
     return report(error);
   }
+}
+
+/** `help COMMAND` and `-h` mean `--help`. Elsewhere, `-h` may be the value of a flag. */
+function withHelpFlag(words: readonly string[]): readonly string[] {
+  const [first, ...rest] = words;
+  if (first === 'help') return [...rest.filter((word) => word !== 'help'), '--help'];
+  const isShortHelp = words.at(-1) === '-h' && !words.at(-2)?.startsWith('--');
+  return isShortHelp ? [...words.slice(0, -1), '--help'] : words;
 }
 
 async function perform(words: readonly string[]): Promise<number> {
@@ -49,10 +57,21 @@ function withoutCommand(first: string, second: string): string {
   const names = Object.keys(commands);
   const group = names.filter((name) => name.startsWith(`${first} `));
   if (group.length > 0 && second === '--help') return commandList(group);
-  const [given, known] = group.length > 0 ? [`${first} ${second}`, group] : [first, names];
-  throw new DrillError(
-    `There is no command \`${given}\`: did you mean \`${nearest(given, known)}\`? See \`drill --help\`.`,
+  const given = group.length > 0 ? `${first} ${second}` : first;
+  const meant = group.length > 0 ? commandsLike(second, group) : commandsLike(first, names);
+  const hint = didYouMean(meant.join('` or `') || undefined);
+  throw new DrillError(`There is no command \`${given}\`${hint} See \`drill --help\`.`);
+}
+
+/** The commands that end with this word or a similar one, such as `backup verify`; or else a group, such as `fault`. */
+function commandsLike(word: string, names: readonly string[]): string[] {
+  const meant = suggest(
+    word,
+    names.flatMap((name) => name.split(' ')),
   );
+  if (meant === undefined) return [];
+  const ending = names.filter((name) => name.endsWith(` ${meant}`));
+  return names.includes(meant) || ending.length === 0 ? [meant] : ending;
 }
 
 function report(error: unknown): number {

@@ -1,6 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setFlagsFromString } from 'node:v8';
+import type { ClusterFile } from '../cluster/external/cluster-file.ts';
 import type { Gap } from '../explain/coverage.ts';
 import { explain, type Explanation, type Question } from '../explain/explain.ts';
 import { renderExplanation } from '../explain/page.ts';
@@ -9,7 +10,6 @@ import { zoneOf } from '../explain/read/times.ts';
 import { DrillError, exitCode, isSystemError, messageOf } from '../lib/errors.ts';
 import { visible } from '../lib/format.ts';
 import { ignoredFolder, privateFolder } from '../lib/private-folder.ts';
-import { on } from './access.ts';
 import { command, json } from './command.ts';
 import { explanationJson } from './explain/explanation-json.ts';
 import { explanationText } from './explain/explanation-text.ts';
@@ -17,20 +17,22 @@ import { readFiles } from './explain/open-files.ts';
 import { readMoment } from './explain/read-moment.ts';
 import { flag } from './flag.ts';
 import type { FlagTable, FlagValues } from './flags.ts';
+import { type ClusterFlags, clusterNote, on, podFlags } from './on/flags.ts';
 import { print, say, warnings } from './screen.ts';
 import { writableFolder } from './writable-folder.ts';
 
 const flags = {
-  logs: flag.arguments('LOG', 'File, folder or archive with logs of etcd, or `-`'),
+  logs: flag.arguments('LOG', 'File, folder or archive with etcd logs, or - for a pipe'),
   on,
-  since: flag.text('TIME', 'Begin at this date, or this long ago', {
+  since: flag.text('TIME', 'Begin at this date and time, or this long ago, such as 12h', {
     otherwise: '24h with `--on`',
   }),
-  until: flag.text('TIME', 'End at this date, or this long ago'),
-  zone: flag.text('ZONE', 'Show times in ZONE, and use it for times that name none'),
+  until: flag.text('TIME', 'End at this date and time, or this long ago'),
+  zone: flag.text('ZONE', 'Show times in ZONE, and assume it for times without a zone'),
   verbose: flag.switch('Also print the timeline'),
   json,
   output: flag.text('DIR', 'Write the page to a new folder in DIR', { default: 'reports' }),
+  context: podFlags.context,
 } as const satisfies FlagTable;
 type Flags = FlagValues<typeof flags>;
 
@@ -42,13 +44,14 @@ export default command({
     'explain logs.tar.gz --zone Europe/Berlin': 'Compare logs whose times have no zone',
   },
   notes: [
+    clusterNote,
     'It only reads. Neither the page nor the JSON contains keys or values. With `--on`, the fetched logs are saved beside the page, where only you can read them.',
   ],
   exitCodes: {
     0: 'There was no incident',
     1: 'There was at least one incident',
-    2: 'No incident was found, but the logs lack members, time or lines of level info',
-    3: 'The logs could not be read, or have no line of etcd',
+    2: 'No incident was found, but the logs miss a member, a period, or the level info',
+    3: 'The logs could not be read, or contain no etcd lines',
   },
   run: async (given) => {
     keepHeapSmall();
@@ -56,11 +59,11 @@ export default command({
     const question = questionOf(given, nowMs);
     const stamp = new Date(nowMs).toISOString().replaceAll(/[-:Z]/g, '').replaceAll(/[T.]/g, '-');
     const folder = join(given.output, `explain-${stamp}`);
-    const { sources, gaps } =
-      given.on === undefined
-        ? { sources: await readFiles(given.logs, { ...question, nowMs }), gaps: [] }
-        : await fetchSources(given.on, given.output, join(folder, 'logs'), question, nowMs);
-    const found = explain(sources, question);
+    const cluster = given.on === undefined ? undefined : await clusterOf(given.on, given);
+    const { sources, gaps } = cluster
+      ? await fetchSources(cluster.content, given.output, join(folder, 'logs'), question, nowMs)
+      : { sources: await readFiles(given.logs, { ...question, nowMs }), gaps: [] };
+    const found = explain(sources, { ...question, repairFile: cluster?.repairFile });
     const explanation = { ...found, gaps: [...gaps, ...found.gaps] };
     const page = writePage(explanation, given.output, folder);
     if (given.json) print(JSON.stringify(explanationJson(explanation, page), null, 2));
@@ -84,7 +87,7 @@ function keepHeapSmall(): void {
 function questionOf(given: Flags, nowMs: number): Question {
   if ((given.on === undefined) === (given.logs.length === 0))
     throw new DrillError(
-      'Name either files with the logs of the members, or a cluster with `--on FILE`.',
+      'Name either files with the logs of the members, or a cluster with `--on`.',
     );
   const zone = given.zone === undefined ? undefined : zoneOf(given.zone);
   const untilMs =
@@ -99,17 +102,22 @@ function questionOf(given: Flags, nowMs: number): Question {
   return { zone, sinceMs, untilMs, nowMs };
 }
 
+async function clusterOf(name: string, given: ClusterFlags) {
+  // It needs the clients for Docker, ssh and Kubernetes, which take long to load.
+  const { locateLogs } = await import('./explain/locate-logs.ts');
+  return locateLogs(name, given);
+}
+
 /** The logs are saved, so that the lines which an incident names can be looked up. */
 async function fetchSources(
-  clusterFile: string,
+  cluster: ClusterFile,
   output: string,
   folder: string,
   { zone, sinceMs = 0 }: Question,
   nowMs: number,
 ): Promise<{ sources: ReadSource[]; gaps: Gap[] }> {
-  // It needs the clients for Docker, ssh and Kubernetes, which take long to load.
   const { fetchLogs } = await import('../cluster/external/fetch-logs.ts');
-  const { files, failures } = await fetchLogs(clusterFile, sinceMs, () => {
+  const { files, failures } = await fetchLogs(cluster, sinceMs, () => {
     writableFolder(output);
     return writableFolder(folder, '--output', privateFolder);
   });

@@ -1,7 +1,8 @@
 import yargs from 'yargs';
 import { fromHome } from '../docker/home-folder.ts';
 import { DrillError } from '../lib/errors.ts';
-import { nearest, readValue, type ValueKind } from '../lib/parameters.ts';
+import { readValue, type ValueKind } from '../lib/parameters.ts';
+import { didYouMean, suggest } from '../lib/suggest.ts';
 
 /**
  * What a command takes, by name. The parser, the types, the help, the reference and the line that
@@ -183,10 +184,10 @@ const asWritten = {
 };
 
 function unknownFlag(name: string, flags: readonly string[], see: string): DrillError {
-  const near = nearest(name, flags);
-  const hint = near === '' ? '' : `: did you mean \`--${near}\`?`;
+  const meant = suggest(name, flags);
+  const hint = didYouMean(meant && `--${meant}`);
   return new DrillError(
-    `There is no flag \`${name.length === 1 ? '-' : '--'}${name}\`${hint || '.'} ${see}`,
+    `There is no flag \`${name.length === 1 ? '-' : '--'}${name}\`${hint} ${see}`,
   );
 }
 
@@ -215,7 +216,7 @@ function missing(command: string, name: string, flag: Flag): DrillError {
   );
 }
 
-const isPath = ({ value }: Flag): boolean => value === 'FILE' || value === 'DIR';
+const isPath = ({ value }: Flag): boolean => ['FILE', 'DIR', 'CLUSTER'].includes(value ?? '');
 
 const unitBytes: Readonly<Record<string, number>> = {
   '': 1,

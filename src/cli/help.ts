@@ -13,11 +13,12 @@ export function overview(): string {
   return [
     'drill breaks etcd on purpose and checks what survives.',
     `Start here:
+  My cluster is down!       ${program()} diagnose --on ssh:HOST,HOST,HOST
   Does my cluster survive?  ${program()} run partition
   Does my backup restore?   ${program()} rehearse backup.db
   Is this upgrade safe?     ${program()} upgrade check --endpoints HOST:PORT --to 3.7.5`,
     ...groups,
-    'Flags and examples of a command: `drill COMMAND --help`',
+    'Flags and examples of a command: `drill help COMMAND`',
   ].join('\n\n');
 }
 

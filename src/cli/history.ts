@@ -18,7 +18,7 @@ export default command({
     'history reports/RUN | jq \'select(.type == "operation" and .endMs - .startMs > 1000)\'':
       'Show the operations that took longer than a second',
   },
-  notes: ['Prints one JSON object per line; docs/reference/formats.md describes the fields.'],
+  notes: ['It prints one JSON object per line; docs/reference/formats.md describes the fields.'],
   run: async ({ run }) => {
     const history = readHistory(historyFile(run));
     if (history.cut !== undefined) process.stderr.write(`drill: ${history.cut}\n`);

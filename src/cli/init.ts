@@ -13,7 +13,7 @@ export default command({
     ci: { kind: 'choice', choices: ['github', 'gitlab'], help: 'Write a CI job, too' },
   },
   examples: { 'init --ci github': 'Write a scenario, a configuration and a workflow' },
-  notes: ['Files that exist are kept.'],
+  notes: ['It overwrites no file.'],
   run: ({ ci }) => {
     write('follower-cut-off.mts', scenario);
     write('drill.config.mts', configIn('.') ?? 'drill.config.mts');

@@ -20,7 +20,7 @@ export default command({
   flags: {
     folders: flag.arguments('DIR', 'Folders with the results of `drill run`'),
     accepted: runFlags.accepted,
-    history: flag.text('FILE', 'Add the figures to FILE, and draw them across releases'),
+    history: flag.text('FILE', 'Append the figures to FILE, and chart them across releases'),
     output: flag.text('DIR', 'Write the result to DIR', { default: 'reports/merged' }),
     reporter: runFlags.reporter,
   },

@@ -25,7 +25,7 @@ import { countKeys, readKeys } from '../etcd/read-keys.ts';
 import { DrillError, exitCode } from '../lib/errors.ts';
 import { fromHere } from '../lib/from-here.ts';
 import { visible } from '../lib/format.ts';
-import { accessFlags, on, readTargets } from './access.ts';
+import { accessFlags } from './access.ts';
 import { momentFlags, withoutMoment } from './backup/moment-flags.ts';
 import { namedMoment } from './backup/name-moment.ts';
 import { command } from './command.ts';
@@ -38,7 +38,10 @@ import { lossLines, writtenLines } from './recover/loss-lines.ts';
 import { requireSameKeyspace } from '../backup/recover/same-keyspace.ts';
 import { skipHashCheck } from './restore/restore-flags.ts';
 import { flag } from './flag.ts';
-import { print, warnings } from './screen.ts';
+import { fileForRepairs, requireClusterFile } from './on/file-for-repairs.ts';
+import { type ClusterFlags, clusterNote, on, podFlags } from './on/flags.ts';
+import { readNamed } from './on/read-named.ts';
+import { commandAsStarted, print, warnings } from './screen.ts';
 
 const flags = {
   prefix: flag.text('PREFIX', "Recover only keys that begin with PREFIX; '' stands for all", {
@@ -47,19 +50,20 @@ const flags = {
   }),
   revision: flag.integer({ min: 1, max: 1e15 }, 'Compare with the keys at this revision'),
   from: flag.text('FILE|FOLDER', 'Compare with this backup or these saved changes; - is a pipe'),
-  changed: flag.switch('Write back keys that have another value now, too'),
+  changed: flag.switch('Also write back keys whose value has changed since'),
   since: flag.integer({ min: 1, max: 1e15 }, 'List changes since this revision'),
-  'without-lease': flag.switch('Write back keys that had a lease, too, such as locks'),
+  'without-lease': flag.switch('Also write back keys that had a lease, such as locks, without it'),
   yes: flag.switch('Write the keys back, instead of only showing them'),
-  'other-cluster': flag.switch('Write back from a backup of another cluster'),
-  'through-proxy': flag.switch('Write back through a gRPC proxy without a namespace'),
-  backups: flag.text('DIR', 'Tell the time of a revision by the backups in DIR', {
+  'other-cluster': flag.switch('Allow a backup of another cluster'),
+  'through-proxy': flag.switch('Confirm that the gRPC proxy in between adds no namespace'),
+  backups: flag.text('DIR', 'Estimate the times of revisions from the backups in DIR', {
     default: 'backups',
   }),
   'skip-hash-check': skipHashCheck,
   endpoints: flag.text('HOST:PORT,...', 'Ask the first voter in this list that is up to date'),
   on,
   ...momentFlags,
+  ...podFlags,
   ...accessFlags,
 } as const;
 type Flags = FlagValues<typeof flags>;
@@ -73,8 +77,9 @@ export default command({
       'Show what has changed since revision 8122',
   },
   notes: [
-    'etcd keeps old revisions until they are compacted, so keys that were deleted by mistake often need no restore: everything else goes on, and stays as it is. Kubernetes compacts every five minutes; then take the keys from a backup.',
-    'Keys that have another value now stay as they are, unless you add `--changed`. Keys that had a lease, such as locks, are skipped, because without it they would never expire.',
+    `${clusterNote} With \`--yes\`, it must be a file.`,
+    'etcd keeps old revisions until they are compacted, so deleted keys can often be written back without a restore, while the cluster keeps serving. Kubernetes compacts every five minutes. After a compaction, take the keys from a backup with `--from`.',
+    'Keys whose value has changed stay as they are, unless you add `--changed`. Keys that had a lease, such as locks, are skipped, because they would never expire without their lease.',
   ],
   exitCodes: {
     0: 'The changes were shown, or the keys written back',
@@ -93,16 +98,19 @@ export default command({
       throw new DrillError(
         `The prefix ${visible(given.prefix)} has bytes that are not UTF-8. Name only the part before them.`,
       );
-    const target = await chosen(await readTargets(given, process.env), given);
+    if (given.yes) requireClusterFile('recover --yes', given);
+    const named = await readNamed(given, process.env);
+    const login = loginOf(named.flags, process.env, named.tls);
+    const target = await chosen(named.targets, given);
     await using client = openClient(target);
     try {
       if (given.revision === undefined && given.from === undefined) await list(client, given);
-      else return await recover(client, await withMomentSaved(given));
+      else return await recover(client, await withMomentSaved(given), named.flags);
     } catch (error) {
       if (!(error instanceof EtcdError)) throw error;
       await requireLeader(target, error);
-      await requireSpace(target, error, given.revision, loginOf(given, process.env));
-      throw explainError(error, given.revision, connectionTo(target, given), target);
+      await requireSpace(target, error, given.revision, login);
+      throw explainError(error, given.revision, connectionTo(target, login), target);
     }
     return exitCode.held;
   },
@@ -147,8 +155,10 @@ async function severalClusters(
 }
 
 /** For `etcdctl`. The endpoints in its variable may be those of another cluster. */
-function connectionTo({ address, tls }: EtcdTarget, given: Flags): Login {
-  const { hasVariable, login = [], overridden = [] } = loginOf(given, process.env);
+function connectionTo(
+  { address, tls }: EtcdTarget,
+  { hasVariable, login = [], overridden = [] }: Login,
+): Login {
   const endpoint = endpointText({ scheme: tls ? 'https' : 'http', address });
   return {
     login: ['--endpoints', endpoint, ...login],
@@ -178,7 +188,7 @@ async function withMomentSaved(given: Flags): Promise<Flags> {
   return { ...withoutMoment(given), from: fromHere(await takeMoment(moment, given)) };
 }
 
-async function recover(client: EtcdClient, given: Flags): Promise<number> {
+async function recover(client: EtcdClient, given: Flags, naming: ClusterFlags): Promise<number> {
   // Otherwise garbage takes more memory than the keys, and this often runs beside a member.
   setFlagsFromString('--semi-space-growth-factor=1');
   const prefix = Buffer.from(given.prefix);
@@ -210,8 +220,7 @@ async function recover(client: EtcdClient, given: Flags): Promise<number> {
   };
   if (!given.yes) {
     for await (const _ of wanted());
-    const again = commandLine('recover', flags, { ...given, yes: true });
-    print(lossLines(losses, planned(), again));
+    print(lossLines(losses, planned(), commandsToWrite(given, naming).join('\n  ')));
     return exitCode.held;
   }
   const result = await writeBack(client, wanted(), current.revision);
@@ -219,6 +228,16 @@ async function recover(client: EtcdClient, given: Flags): Promise<number> {
   if (result.failure) throw result.failure;
   const isComplete = result.skipped === 0 && namespaces.unfit().every(({ isGone }) => isGone);
   return isComplete ? exitCode.held : exitCode.violated;
+}
+
+/** The cluster file has what the flags for pods said. */
+function commandsToWrite(given: Flags, naming: ClusterFlags): string[] {
+  const { context: _context, toolbox: _toolbox, secret: _secret, ...others } = given;
+  const file = given.on === undefined ? undefined : fileForRepairs(given.on, naming, process.env);
+  return [
+    ...(file?.saveCommands ?? []).map(commandAsStarted),
+    commandLine('recover', flags, { ...others, ...(file && { on: file.clusterFile }), yes: true }),
+  ];
 }
 
 /** The keys to compare with, from a backup or from an old revision. */

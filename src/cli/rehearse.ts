@@ -30,6 +30,7 @@ import { type NamedMoment, namedMoment } from './backup/name-moment.ts';
 import { surroundingsOf, takeMoment } from './backup/take-moment.ts';
 import { type JobResult, reportBadFlags, unattended } from './backup/unattended.ts';
 import { command } from './command.ts';
+import { clusterNote } from './on/flags.ts';
 import { commandLine } from './command-line.ts';
 import { interruptSignal, interruptWhile } from './interrupt.ts';
 import { etcdSources } from './run-flags.ts';
@@ -47,13 +48,14 @@ export default command({
   flags: rehearseFlags,
   examples: {
     'rehearse backup.db --etcd 3.5.35': 'Restore on three members of etcd 3.5.35',
-    'rehearse /backups --max-age 26h': 'Restore the newest backup, which must be of last night',
+    'rehearse /backups --max-age 26h':
+      'Restore the newest backup, and fail if it is older than 26 hours',
   },
-  notes: [etcdSources],
+  notes: [clusterNote, etcdSources],
   exitCodes: {
     0: 'The backup restores',
     1: 'The restored cluster differs from the backup, saved changes do not lead to the next full backup, or the backup is older than `--max-age`',
-    2: 'Inconclusive, for example because the backup has no keys, its etcd is not available, or `--max-age` meets an unknown age',
+    2: 'Inconclusive: for example, the backup has no keys, its etcd version is not available, or its age is unknown despite `--max-age`',
     3: 'The backup was rejected, or the rehearsal could not run',
   },
   onBadFlags: (words, error) => reportBadFlags('rehearsal', words, error),

@@ -15,7 +15,8 @@ import { findPlace } from '../repair/replace/find-place.ts';
 import { readStanding, type Standing } from '../repair/replace/read-standing.ts';
 import { asideSuffix, replaceSteps } from '../repair/replace/replace-steps.ts';
 import { command as shellCommand, runCommand, type Step } from '../repair/step.ts';
-import { on } from './access.ts';
+import { refuseDirectCluster } from './on/file-for-repairs.ts';
+import { onFile } from './on/flags.ts';
 import { command } from './command.ts';
 import { flag } from './flag.ts';
 import { performRepair } from './repair.ts';
@@ -28,10 +29,10 @@ const flags = {
   member: flag.argument('MEMBER', 'The name of the member, or its host, container or pod', {
     required: true,
   }),
-  on: { ...on, required: true },
+  on: { ...onFile, required: true },
   yes: flag.switch('Perform the plan'),
   script: flag.switch('Print the steps as a shell script instead'),
-  'trust-leader': flag.switch('Copy the data of the leader even if it may be wrong'),
+  'trust-leader': flag.switch('Copy the data of the leader, even if drill doubts it'),
   'operator-paused': operatorPaused,
   'break-lock': breakLock,
   output: flag.text('DIR', 'Write the report to a new folder in DIR', { otherwise: 'reports' }),
@@ -45,15 +46,16 @@ export default command({
   },
   notes: [
     'It works on systemd units, containers, pods and kubeadm, while the other members have a quorum. The old data is moved aside, and the configuration of the member stays as it is.',
-    'It first compares the voters that stay, and refuses if they differ, or if they began empty while the member has the data.',
+    'It first compares the other voters. It refuses if their data differs, or if they started empty and only this member has the data.',
     'If it is interrupted, run it again. It also adds a member that is not in the member list.',
   ],
   exitCodes: {
     0: 'The member was replaced, or the plan was printed',
     1: 'The new member differs from the others',
     2: 'The member was replaced, but its data may be wrong or could not be compared',
-    3: 'It was refused, or a step failed',
+    3: 'drill refused to replace the member, or a step failed',
   },
+  checkWords: refuseDirectCluster,
   async run({
     member,
     on: file,

@@ -21,7 +21,7 @@ export default command({
     }),
   },
   notes: [
-    'Ends with the exit code of the run: 2 if it is still running or was killed, 3 if a report cannot be written.',
+    'It exits with the exit code of the run. That is 2 if the run is still going or was killed. If a report cannot be written, it exits with 3.',
   ],
   run: async ({ run: path, reporter: names }) => {
     const folder = runFolder(path);

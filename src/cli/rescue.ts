@@ -5,16 +5,21 @@ import { findEtcd, minorFor } from '../backup/rescue/replay/find-etcd.ts';
 import { examine, listDeletions, rescue, type Surroundings } from '../backup/rescue/rescue.ts';
 import { removeAbandoned, withWorkFolder } from '../backup/rescue/work-folder.ts';
 import { removeLeftovers } from '../backup/take/part-files.ts';
-import { readClusterFile } from '../cluster/external/cluster-file.ts';
+import type { MemberLocation } from '../cluster/external/identify-members.ts';
 import { printSteps } from '../docker/setup/print-steps.ts';
 import { DrillError, exitCode } from '../lib/errors.ts';
 import { privateFolder } from '../lib/private-folder.ts';
 import { ownRelease } from '../repair/own-release.ts';
+import { accessFlags } from './access.ts';
 import { command, json } from './command.ts';
+import { loginOf } from './diagnose/login.ts';
 import { flag } from './flag.ts';
 import type { FlagValues } from './flags.ts';
 import { interruptSignal } from './interrupt.ts';
+import { clusterNote, on, podFlags } from './on/flags.ts';
+import { readNamed } from './on/read-named.ts';
 import { nextLines } from './rescue/next-lines.ts';
+import { rescueJson } from './rescue/rescue-json.ts';
 import { deletionLines, resultLines } from './rescue/result-lines.ts';
 import { memberRows, tableLines } from './rescue/member-table.ts';
 import { sourcesIn, withUniqueNames } from './rescue/sources.ts';
@@ -23,27 +28,30 @@ import { writableFolder } from './writable-folder.ts';
 
 const flags = {
   folders: flag.arguments('FOLDER', 'Copies of the data folders of the members'),
-  on: flag.text('FILE', 'Read the members in this file of `drill attach --save`'),
+  on: { ...on, help: 'Read the files of the members of this cluster' },
   to: flag.text('DIR', 'Write the backup to DIR, and use the backups there', { required: true }),
-  backup: flag.list('PATH', 'Also use this backup, those in this folder, or with - a pipe'),
-  'wal-dir': flag.list('FOLDER=DIR', 'Read the log of the member in FOLDER from DIR'),
+  backup: flag.list('PATH', 'Also use this backup or folder of backups; - is a pipe'),
+  'wal-dir': flag.list('FOLDER=DIR', 'Read the write-ahead log of the member in FOLDER from DIR'),
   until: flag.integer({ min: 1, max: Number.MAX_SAFE_INTEGER }, 'Stop the replay at this revision'),
   deletions: flag.switch('Only list the large deletions in the log, with their revisions'),
-  etcd: flag.text('VERSION', "Replay in this image instead of one of the cluster's version"),
-  'etcd-program': flag.text('FILE', 'Replay with this program of etcd, without Docker'),
+  etcd: flag.text('VERSION', "Replay with this etcd version instead of the cluster's"),
+  'etcd-program': flag.text('FILE', 'Replay with this etcd binary, without Docker'),
   json,
+  ...podFlags,
+  ...accessFlags,
 } as const;
 
 export default command({
   flags,
   examples: {
-    'rescue --on prod.yaml --to backups': 'Get the data of a cluster that does not start',
-    'rescue m1 m2 m3 --to backups': 'The same from copies of its data folders',
+    'rescue --on prod.yaml --to backups': 'Save the data of a cluster that does not start',
+    'rescue m1 m2 m3 --to backups': 'Get it from copies of the data folders of the members',
     'rescue --on prod.yaml --to backups --until 90210': 'Get the data as it was at one revision',
   },
   notes: [
-    'It only reads the members. etcd applies their write-ahead logs to a copy of a database, which may be an older backup.',
-    'DIR needs room for one database and one log; with `--on`, also for the files of all members.',
+    clusterNote,
+    'It changes nothing on the members. A temporary etcd replays their write-ahead logs onto a copy of the database of a member, or onto an older backup.',
+    'DIR needs room for one database and one write-ahead log. With `--on`, it also needs room for the files of all members.',
   ],
   exitCodes: {
     0: 'A backup was saved, and no acknowledged write is missing',
@@ -71,9 +79,7 @@ type Given = FlagValues<typeof flags>;
 
 function refuseConflicts(given: Given): void {
   if (given.folders.length === 0 && given.on === undefined)
-    throw new DrillError(
-      'Name the data folders of the members, or their cluster file with `--on`.',
-    );
+    throw new DrillError('Name the data folders of the members, or their cluster with `--on`.');
   if (given.etcd !== undefined && given['etcd-program'] !== undefined)
     throw new DrillError('`--etcd` and `--etcd-program` both name what replays: choose one.');
   if (given.deletions && given.until !== undefined)
@@ -83,7 +89,8 @@ function refuseConflicts(given: Given): void {
 async function perform(given: Given, work: string, signal: AbortSignal): Promise<number> {
   const { to, until } = given;
   const folders = sourcesIn(given.folders, given['wal-dir']);
-  const copied = given.on === undefined ? [] : await readMembers(given.on, work, signal);
+  const named = given.on === undefined ? undefined : await readNamed(given, process.env);
+  const copied = named ? await readMembers(named.places, work, signal) : [];
   const choice = {
     image: given.etcd,
     program: given['etcd-program'],
@@ -107,23 +114,25 @@ async function perform(given: Given, work: string, signal: AbortSignal): Promise
   if (!given.json) say(...tableLines(members, examined.judgement), '');
   if (given.deletions) {
     const listed = await listDeletions(examined, surroundings);
-    if (given.json) print(JSON.stringify({ members, logsBegin, ...listed }, null, 2));
+    if (given.json) print(rescueJson({ members, logsBegin, ...listed }));
     else say(...deletionLines(listed));
     return exitCode.held;
   }
   const rescued = await rescue(examined, { to, until }, surroundings);
-  if (given.json) print(JSON.stringify({ members, logsBegin, ...rescued }, null, 2));
-  else
-    say(...resultLines(rescued, examined), '', ...nextLines(rescued, examined, copies, given.on));
+  if (given.json) print(rescueJson({ members, logsBegin, ...rescued }));
+  else {
+    const login = named ? loginOf(named.flags, process.env) : {};
+    say(...resultLines(rescued, examined), '', ...nextLines(rescued, examined, copies, login));
+  }
   return rescued.doubts.length > 0 ? exitCode.inconclusive : exitCode.held;
 }
 
-async function readMembers(file: string, work: string, signal: AbortSignal): Promise<Copied[]> {
-  const copied = await copyCluster(await readClusterFile(file, process.env), {
-    work,
-    signal,
-    warn,
-  });
+async function readMembers(
+  places: readonly MemberLocation[],
+  work: string,
+  signal: AbortSignal,
+): Promise<Copied[]> {
+  const copied = await copyCluster(places, { work, signal, warn });
   return Promise.all(
     copied.map(async (each) => ({
       ...each,

@@ -1,5 +1,6 @@
 import { DrillError } from '../lib/errors.ts';
 import { command } from './command.ts';
+import { refuseDirectCluster } from './on/file-for-repairs.ts';
 import { restoreOnThisHost } from './restore/on-this-host.ts';
 import { type GivenFlags, onlyForScripts, restoreFlags } from './restore/restore-flags.ts';
 
@@ -7,17 +8,19 @@ export default command({
   flags: restoreFlags,
   examples: {
     'restore backups --on prod.yaml': 'Print the plan for the newest backup in a folder',
-    'restore backups --on prod.yaml --yes': 'Restore it, or go on with an interrupted restore',
-    'restore backups --on prod.yaml --stage-only --yes': 'Prove that the hosts can restore it',
+    'restore backups --on prod.yaml --yes': 'Restore that backup, or resume an interrupted restore',
+    'restore backups --on prod.yaml --stage-only --yes':
+      'Test that the hosts can restore it, without an outage',
     'restore backups --on prod.yaml --until 412903':
-      'Print the plan for one moment of saved changes',
-    'restore --on prod.yaml --undo': 'Show how to undo a restore, and what that drops',
-    'restore backups --prepare restore.db': 'Write a snapshot for the restore of Talos or k0s',
+      'Print the plan for a restore to this revision of a continuous backup',
+    'restore --on prod.yaml --undo': 'Show how to undo a restore, and which writes would be lost',
+    'restore backups --prepare restore.db':
+      'Write a snapshot for the restore command of Talos or k0s',
     'restore backup.db --member m1=http://10.0.0.1:2380=/var/lib/etcd --member m2=http://10.0.0.2:2380':
-      'Print the plan for two hosts that drill cannot reach; this one runs m1',
+      'Print the plan for two hosts without SSH, on the host of m1',
   },
   notes: [
-    'With `--on`, drill restores members in systemd units, containers and static pods of kubeadm. For k3s and RKE2 it prints a script. Old data is moved aside, not deleted.',
+    'With `--on`, drill restores members in systemd units, containers, StatefulSets and static pods of kubeadm. For k3s and RKE2 it prints a script. Old data is moved aside, not deleted.',
   ],
   exitCodes: {
     0: 'The plan or the script was printed, or the backup restored, staged or prepared',
@@ -25,6 +28,7 @@ export default command({
     2: 'The cluster was restored, but could not be compared with the backup',
     3: 'The backup is damaged, or the restore was refused or failed',
   },
+  checkWords: refuseDirectCluster,
   run: async (flags) => {
     if (flags['stage-only']) refuseBesideStageOnly(flags);
     if (flags.until !== undefined) refuseBesideUntil(flags);

@@ -15,12 +15,12 @@ const shared = 'A cluster that others use';
 
 /** What the owner of a running cluster has to agree to before something breaks there. */
 export const guestFlags = inGroup(shared, {
-  backup: flag.text('DIR', 'Require a backup of the last 24 hours in DIR', {
+  backup: flag.text('DIR', 'Require a backup from the last 24 hours in DIR', {
     otherwise: 'backups',
   }),
   'without-backup': flag.switch('Break the cluster without a backup'),
-  'allow-quorum-loss': flag.switch('Inject faults that take the quorum away'),
-  'allow-stop': flag.switch('Stop members in pods, which stay stopped if drill dies'),
+  'allow-quorum-loss': flag.switch('Allow faults that cost the cluster its quorum'),
+  'allow-stop': flag.switch('Allow stopping pods, which stay stopped if drill dies'),
   yes: flag.switch('Do not ask for confirmation', { reproduce: false }),
 });
 
@@ -28,23 +28,23 @@ export type GuestFlags = FlagValues<typeof guestFlags>;
 
 /** How `drill run` and `drill alerts` evaluate alert rules. */
 export const prometheusFlags = {
-  prometheus: flag.text('PATH', 'Use this program', {
+  prometheus: flag.text('PATH', 'Use this Prometheus binary', {
     otherwise: 'from the PATH, a container image or a Debian package',
   }),
   'clear-within': {
     kind: 'duration',
     help: 'Wait at most this long until alerts clear',
-    otherwise: 'the longest range of the rules, but at most 15m, and 2m',
+    otherwise: '2m plus the longest range in the rules, which counts up to 15m',
   },
 } as const satisfies FlagTable;
 
 const alertFlags = {
   alerts: flag.text('FILE', 'Evaluate these alert rules, and show when they fired'),
-  'only-alert': flag.list('NAME', 'Show and wait for only the rules of this name'),
+  'only-alert': flag.list('NAME', 'Evaluate only the alert with this name'),
   'backup-timers': {
     kind: 'choice',
     choices: timerFaults,
-    help: 'Show the rules such timers of backups and rehearsals',
+    help: 'Simulate stopped or missing backup timers',
   },
   ...prometheusFlags,
 } as const satisfies FlagTable;
@@ -52,7 +52,7 @@ const alertFlags = {
 /** The flags of `drill run`; all but those with `reproduce: false` are part of the reproduce line. */
 export const runFlags = {
   drills: flag.arguments('DRILL', 'Name of a drill, scenario file, or glob'),
-  set: flag.list('KEY=VALUE', 'Set a parameter (see `drill list`); repeat it for a run per value'),
+  set: flag.list('KEY=VALUE', 'Set a parameter from `drill list`; each value gets its own run'),
   short: flag.switch('Use the shortest settings that still show the effect'),
   control: flag.switch('Test the checks: apply a setting that must make the drill fail'),
   'power-cuts': flag.integer(
@@ -73,22 +73,22 @@ export const runFlags = {
     ),
     tls: flag.switch('Use TLS with client certificates for clients and peers'),
     auth: flag.switch('Enable authentication; clients may only use their own keys'),
-    kubernetes: flag.switch('Connect an API server of Kubernetes to each member'),
+    kubernetes: flag.switch('Connect a Kubernetes API server to each member'),
     publish: flag.text('ADDRESS', 'Publish client ports on this address of a remote Docker host'),
     subnet: flag.text('CIDR', "Choose the cluster's subnet, if Docker's own collides with a VPN"),
     keep: flag.switch('Keep the cluster running after the drill', { reproduce: false }),
     'keep-data': flag.switch('Save the databases and logs of all members if the drill fails'),
   }),
   ...inGroup(shared, {
-    on: flag.text('FILE', 'Use the running cluster in this file; see `drill attach`'),
+    on: flag.text('FILE', 'Use the cluster in this file from `drill attach --save`'),
   }),
   ...guestFlags,
   ...inGroup('Your application', {
     app: flag.text('FILE', 'Start and probe the application in this file'),
-    probe: flag.list('URL|COMMAND', 'Ask this five times a second, and measure its outages', {
+    probe: flag.list('URL|COMMAND', 'Probe this five times a second, and measure its outages', {
       secret: true,
     }),
-    'probe-gap': { kind: 'duration', help: 'Fail if an outage of `--probe` lasts longer' },
+    'probe-gap': { kind: 'duration', help: 'Fail if a `--probe` is down for longer than TIME' },
   }),
   ...inGroup('Load', {
     seed: flag.integer({ min: 0, max: 2 ** 31 - 1 }, 'Repeat the random choices of a run'),
@@ -96,7 +96,11 @@ export const runFlags = {
       { min: 0, max: 9_999_999 },
       'Keep the load running until N operations have been sent',
     ),
-    timeout: { kind: 'duration', help: 'Abort a drill that takes longer', otherwise: '10m' },
+    timeout: {
+      kind: 'duration',
+      help: 'Abort a drill that takes longer than TIME',
+      otherwise: '10m',
+    },
   }),
   ...inGroup('Alerts', alertFlags),
   ...inGroup('Several runs', {
@@ -125,18 +129,18 @@ export const runFlags = {
     accepted: flag.text('FILE', 'Accept the known etcd bugs in this YAML file', {
       reproduce: false,
     }),
-    bail: flag.switch('Start no more runs once one did not pass', { reproduce: false }),
-    resume: flag.text('DIR', 'Run only what is missing in the results in DIR', {
+    bail: flag.switch('Start no more runs after one that did not pass', { reproduce: false }),
+    resume: flag.text('DIR', 'Continue the results in DIR with the runs that they lack', {
       reproduce: false,
     }),
     list: flag.switch('Print the planned runs and stop', { reproduce: false }),
-    json: flag.switch('Print them as JSON', { reproduce: false }),
+    json: flag.switch('With `--list`: print the planned runs as JSON', { reproduce: false }),
   }),
   ...inGroup('Output', {
     verbose: flag.switch('Show leader changes, fault details, every check and all figures', {
       reproduce: false,
     }),
-    reporter: flag.list('NAME', 'Write terminal, html, json, junit or github', {
+    reporter: flag.list('NAME', 'Choose a report: terminal, html, json, junit or github', {
       otherwise: 'all that apply',
       reproduce: false,
     }),

@@ -21,6 +21,7 @@ import { warmUpMs } from '../alerts/hold.ts';
 import { readRules } from '../alerts/read-rules.ts';
 import { alertsPlan } from './alerts-plan.ts';
 import { command } from './command.ts';
+import { refuseDirectCluster } from './on/file-for-repairs.ts';
 import { beforeInterruptSignal, interruptSignal } from './interrupt.ts';
 import { prepareEngine } from './prepare-engine.ts';
 import { reproduce } from './reproduce.ts';
@@ -59,6 +60,7 @@ export default command({
     4: 'A fault or container could not be removed; the message says what to do',
     130: 'Interrupted; everything was reverted and removed',
   },
+  checkWords: refuseDirectCluster,
   run: async (flags) => {
     try {
       return await beforeInterruptSignal(() => run(flags));

@@ -8,6 +8,10 @@ export const program = (): string => process.env['DRILL_COMMAND'] ?? 'drill';
 export const asStarted = (text: string): string =>
   text.replaceAll(/`drill(?=\s+[a-zA-Z-])/g, () => `\`${program()}`);
 
+/** The same for a whole command. */
+export const commandAsStarted = (command: string): string =>
+  command.replace(/^drill(?= )/, () => program());
+
 /** Messages quote names and files of users, which must not control the terminal. */
 const plain = (text: string): string => asStarted(text.replaceAll(/[^\P{Cc}\n\t]/gu, visible));
 

@@ -2,11 +2,13 @@ import { resolve } from 'node:path';
 import type { EtcdImage } from '../docker/engine.ts';
 import type { RehearsalPlan } from '../rehearse/rehearsal-drill.ts';
 import { usualPrefixDepth } from '../backup/snapshot/open-snapshot.ts';
-import { accessFlags, on, readCredentials, readTargets } from './access.ts';
+import { accessFlags, readCredentials } from './access.ts';
 import { backupFlags, namedBackup } from './backup/name-backup.ts';
 import { unattendedFlags } from './backup/unattended.ts';
 import { commandLine } from './command-line.ts';
 import { type FlagTable, type FlagValues, inGroup } from './flags.ts';
+import { on, podFlags } from './on/flags.ts';
+import { readTargets } from './on/read-named.ts';
 import { skipHashCheck } from './restore/restore-flags.ts';
 import { clusterFlags, runFlags } from './run-flags.ts';
 import { writableFolder } from './writable-folder.ts';
@@ -15,12 +17,16 @@ import { flag } from './flag.ts';
 export const rehearseFlags = {
   ...backupFlags,
   'skip-hash-check': skipHashCheck,
-  timeout: { kind: 'duration', help: 'Abort a rehearsal that takes longer', default: '30m' },
+  timeout: {
+    kind: 'duration',
+    help: 'Abort a rehearsal that takes longer than TIME',
+    default: '30m',
+  },
   'compare-endpoints': flag.text(
     'HOST:PORT,...',
-    'Compare the number of keys with this live cluster',
+    'Compare the number of keys with the cluster at these ports',
   ),
-  on: { ...on, help: 'Compare with the live cluster in this file of `drill attach --save`' },
+  on: { ...on, help: 'Compare the number of keys with this live cluster' },
   ...inGroup('Cluster', {
     members: clusterFlags.members,
     etcd: {
@@ -30,7 +36,7 @@ export const rehearseFlags = {
     },
     quota: {
       kind: 'size',
-      help: 'Set the space quota; use that of your cluster',
+      help: 'Set the space quota, ideally to that of your cluster',
       otherwise: '2GiB, or what fits',
     },
     publish: runFlags.publish,
@@ -51,6 +57,7 @@ export const rehearseFlags = {
     output: { ...runFlags.output, default: 'reports' },
   }),
   ...unattendedFlags,
+  ...podFlags,
   ...accessFlags,
 } as const satisfies FlagTable;
 

@@ -21,9 +21,13 @@ export default command({
   flags: {
     run: flag.argument('DIR', 'Folder of a failed run of `chaos`', { required: true }),
     check: flag.text('NAME', 'Look only for failures of this check'),
-    workers: flag.integer({ min: 1, max: 100 }, 'Run N clusters at a time; one with `--subnet`', {
-      default: '2',
-    }),
+    workers: flag.integer(
+      { min: 1, max: 100 },
+      'Run N clusters at a time; only one if the run used `--subnet`',
+      {
+        default: '2',
+      },
+    ),
     publish: runFlags.publish,
     subnet: runFlags.subnet,
     output: flag.text('DIR', 'Write the results to a new folder in DIR', { default: 'reports' }),
@@ -32,7 +36,7 @@ export default command({
     'shrink reports/chaos-20261220-230512-1a2b': 'Find the few actions that make etcd fail',
   },
   notes: [
-    'Each smaller sequence is repeated until it fails, or until it would most likely have failed.',
+    'Failures can depend on timing, so drill repeats each smaller sequence until it fails, or has passed often enough to be ruled out.',
   ],
   exitCodes: {
     0: 'The smallest sequence was written',

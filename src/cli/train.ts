@@ -24,7 +24,7 @@ const readsWithinMs = 5000;
 export default command({
   flags: {
     exercise: flag.argument('EXERCISE', 'Name of an exercise'),
-    seed: flag.integer({ min: 0, max: 2 ** 31 - 1 }, 'Repeat an exercise exactly'),
+    seed: flag.integer({ min: 0, max: 2 ** 31 - 1 }, 'Repeat the random choices of an exercise'),
     for: { kind: 'duration', help: 'Limit the time for the repair', otherwise: 'no limit' },
     'without-shell': flag.switch('Open no shell here; trainees use `drill train join`'),
     output: flag.text('DIR', 'Write the debriefing to a new folder in DIR', { default: 'reports' }),
@@ -35,8 +35,8 @@ export default command({
   },
   exitCodes: {
     0: 'The cluster was repaired',
-    1: 'It was not',
-    2: 'Unknown, because the machine stalled during the last check',
+    1: 'The cluster was not repaired',
+    2: 'Inconclusive: the machine stalled during the last check',
     3: 'The exercise could not start',
   },
   run: async ({ exercise, seed, output, for: limitMs, 'without-shell': isJoined }) => {

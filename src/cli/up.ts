@@ -42,7 +42,8 @@ export default command({
   flags: upFlags,
   examples: {
     'up --members 5 --disks --etcd 3.6.16': 'Start five members of etcd 3.6.16 with disks',
-    'up --set preVote=false --set \'zones=["a","b","b"]\'': 'Set fields as a drill does',
+    'up --set preVote=false --set \'zones=["a","b","b"]\'':
+      'Turn pre-vote off, and put the members into two zones',
   },
   notes: [etcdSources],
   exitCodes: {

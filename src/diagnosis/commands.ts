@@ -1,11 +1,19 @@
 import { quoted } from '../lib/advice.ts';
+import { inTurn, type RepairFile, repairCommands } from './down/repair-commands.ts';
 import { type Answering, answering, isVoter, whyUnhealthy } from './members.ts';
 import type { ClusterState, MemberState } from './state.ts';
 
 /** What recommended commands need besides an endpoint. */
 export type Login = Pick<
   ClusterState,
-  'login' | 'lacksRoot' | 'hasVariable' | 'overridden' | 'clusterFile'
+  | 'login'
+  | 'lacksRoot'
+  | 'hasVariable'
+  | 'overridden'
+  | 'clusterFile'
+  | 'saveCommands'
+  | 'clusterFlags'
+  | 'accessFlags'
 >;
 export type Shell = Login & Pick<ClusterState, 'members'>;
 
@@ -55,13 +63,27 @@ export function etcdctl(
   return api + variable + env + [...program, ...named, ...login].map(quoted).join(' ');
 }
 
-/** The same for a command of drill, `backup --to backups`. With `at`, it goes there, and not to the whole cluster file. */
+/** The same for a command of drill that changes nothing, `backup --to backups`. With `at`, it goes there, and not to the whole cluster file. */
 export function drillCommand(shell: Shell, words: readonly string[], at?: string): string {
-  const { clusterFile, lacksRoot } = shell;
+  const { clusterFile, lacksRoot, accessFlags = [] } = shell;
   const endpoint = at ?? takingCommands(shell)[0]?.endpoint;
   const direct = endpoint ? ['--endpoints', endpoint, ...loginOf(shell)] : [];
   // The file names the user who lacks it.
   const isDirect = (lacksRoot || at) && !shell.members.some(({ inPod }) => inPod);
-  const access = clusterFile === undefined || isDirect ? direct : ['--on', clusterFile];
+  const access =
+    clusterFile === undefined || isDirect ? direct : [...onCluster(shell), ...accessFlags];
   return ['drill', ...words, ...access].map(quoted).join(' ');
+}
+
+/** The flags that name the cluster; none without `--on`. */
+export const onCluster = ({ clusterFlags, clusterFile }: Login): readonly string[] =>
+  clusterFlags ?? (clusterFile === undefined ? [] : ['--on', clusterFile]);
+
+export const repairFileOf = ({ clusterFile, saveCommands }: Login): RepairFile | undefined =>
+  clusterFile === undefined ? undefined : { clusterFile, saveCommands };
+
+/** A repair, for a sentence. Without `--on`, it is only named. */
+export function repairAdvice(login: Login, words: readonly string[]): string {
+  const file = repairFileOf(login);
+  return inTurn(file ? repairCommands(file, words) : [['drill', ...words].map(quoted).join(' ')]);
 }

@@ -1,12 +1,12 @@
 import { amount, instant } from '../lib/format.ts';
 import { nameList } from '../lib/listed.ts';
 import { overlookedFolders, strandedMembers } from './data/unserved.ts';
-import { rescueCommands } from './down/explain-down.ts';
+import { type RepairFile, rescueCommands } from './down/repair-commands.ts';
 import type { Problem } from './rule.ts';
 import type { Disk, MemberFolder } from './state/disk.ts';
 
 /** Members on empty disks have founded a cluster without the one that has the data. */
-export function explainStranded(disks: readonly Disk[], clusterFile: string): Problem[] {
+export function explainStranded(disks: readonly Disk[], file: RepairFile): Problem[] {
   const empty = nameList(disks.filter(({ serves }) => serves));
   return strandedMembers(disks).map(({ name, folder, live }) => ({
     code: 'stranded-data',
@@ -14,7 +14,7 @@ export function explainStranded(disks: readonly Disk[], clusterFile: string): Pr
     member: name,
     why: `${name} has the data (${keysIn(folder)}), but ${empty} started without it, and founded an empty cluster at ${beginningOf(live)}`,
     remedy: `Do not replace ${name}. Stop the clients, which see the wrong data. Then save the data of ${name}, and restore the cluster from that`,
-    commands: rescueCommands(clusterFile),
+    commands: rescueCommands(file),
   }));
 }
 

@@ -2,9 +2,9 @@ import { quorum } from '../facts/quorum.ts';
 import { listed as list, nameList } from '../lib/listed.ts';
 import { hasFlaw } from '../etcd/releases/releases.ts';
 import { startAdded } from '../etcd/start-added.ts';
-import { etcdctl, takingCommands } from './commands.ts';
+import { etcdctl, repairFileOf, takingCommands } from './commands.ts';
 import { distributionOf } from './distribution.ts';
-import { replaceCommand } from './down/explain-down.ts';
+import { type RepairFile, replaceCommands } from './down/repair-commands.ts';
 import { isShared, startWithAll } from '../etcd/initial-cluster.ts';
 import { answering, isLeader, isVoter, linkTo, listedAs, voterCount } from './members.ts';
 import { differs, mostAgreeing } from './most-agreeing.ts';
@@ -32,7 +32,7 @@ export function replacement(
   const file = fileForReplace(state);
   // `drill replace` ends with a voter.
   if (file !== undefined && isVoter(member))
-    return { how: `replace it${first}`, commands: [replaceCommand(member.name, file)] };
+    return { how: `replace it${first}`, commands: replaceCommands(member.name, file) };
   const distribution = distributionOf(state);
   // They add the member themselves, and fail if it is there already.
   if (distribution)
@@ -50,8 +50,8 @@ export function replacement(
 }
 
 /** The cluster file, if `drill replace` can use it. k3s, RKE2, k0s and OpenShift add members themselves. */
-export function fileForReplace(state: ClusterState): string | undefined {
-  const { members, listed, lacksRoot, clusterFile } = state;
+export function fileForReplace(state: ClusterState): RepairFile | undefined {
+  const { members, listed, lacksRoot } = state;
   const machines = members.flatMap(({ machine }) => machine.value ?? []);
   const isUnfit =
     lacksRoot ||
@@ -59,7 +59,7 @@ export function fileForReplace(state: ClusterState): string | undefined {
     distributionOf(state)?.bundle !== undefined ||
     machines.some(({ joins, hasNoVolume }) => joins !== undefined || hasNoVolume) ||
     listed.some((each) => each.name !== '' && isShared(each, listed));
-  return isUnfit ? undefined : clusterFile;
+  return isUnfit ? undefined : repairFileOf(state);
 }
 
 function whyNotYet(state: ClusterState, member: MemberState, isSettled: boolean) {
@@ -105,7 +105,8 @@ export function replacements(
     commands: [
       ...saveEach(state, wrong),
       ...(heir ? [etcdctl(state, ['move-leader', heir.id], leader)] : []),
-      ...steps.flatMap(({ commands }) => commands),
+      // The cluster file is saved once.
+      ...new Set(steps.flatMap(({ commands }) => commands)),
     ],
   };
 }

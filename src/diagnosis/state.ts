@@ -90,8 +90,12 @@ const login = {
   login: texts.optional(),
   /** Whether drill logged in as a user without the role root, to whom etcd refuses almost every command. */
   lacksRoot: z.boolean().optional(),
-  /** The file in which drill found the cluster. */
+  /** The cluster file for repairs, and the commands that write it if `--on` named none. */
   clusterFile: z.string().optional(),
+  saveCommands: texts.optional(),
+  /** `--on` and `--context`, and the flags with which drill logged in there: for commands that change nothing. */
+  clusterFlags: texts.optional(),
+  accessFlags: texts.optional(),
   /** Whether the shell names the endpoints by variable. etcdctl refuses to get them by a flag, too. */
   hasVariable: z.boolean().optional(),
   /** Variables that are set for flags in `login`: `etcdctl` refuses to run with both. */

@@ -24,7 +24,7 @@ const usual =
   'Check that etcd is running, that these are client addresses, and the credentials (`--cacert`, `--cert`, `--key`, `--user`, or `tls` and `user` in the cluster file).';
 
 const inPod =
-  'Check that its pod runs: `drill diagnose --on FILE` says why not. If drill found no client certificate or password, check that you may get its Secrets, or name one when you attach, with `--secret`, `--cert` or `--user`.';
+  'Check that its pod runs, and read its log with `kubectl logs`. If drill found no client certificate or password, check that you may get its Secrets, or name them with `--secret`, `--cert` or `--user`.';
 
 /** Members in pods, and behind a load balancer, announce addresses that work only there. */
 export const nameEach =

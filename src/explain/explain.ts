@@ -1,7 +1,9 @@
+import { type RepairFile, replaceCommands } from '../diagnosis/down/repair-commands.ts';
 import { byStart, type Span } from '../facts/span.ts';
 import { DrillError } from '../lib/errors.ts';
 import { amount } from '../lib/format.ts';
 import { listed } from '../lib/listed.ts';
+import { rebuildWith } from './causes/damaged-data.ts';
 import { type Gap, gapsOf } from './coverage.ts';
 import { factsOf } from './facts.ts';
 import { type Incident, incidentsOf } from './incidents.ts';
@@ -30,6 +32,8 @@ export interface Explanation extends Span {
 
 export interface Question extends Asked {
   readonly zone?: Zone | undefined;
+  /** With it, remedies have whole commands. */
+  readonly repairFile?: RepairFile | undefined;
 }
 
 /** Throws a `DrillError` if there is no line of etcd. */
@@ -77,11 +81,17 @@ export function explain(all: readonly ReadSource[], question: Question = {}): Ex
     zone,
     etcdLines: sources.reduce((sum, source) => sum + source.etcdLines, 0),
     unreadLines,
-    incidents: asked(parts.flatMap(incidentsOf)),
+    incidents: asked(parts.flatMap(incidentsOf)).map((each) => withCommands(each, question)),
     timeline: asked(parts.flatMap(timelineOf)),
     gaps,
     notes: [...notesOn(all, isMixed), ...(gaps.length > 0 ? [] : shorterLogs(logs, whole, shown))],
   };
+}
+
+function withCommands(incident: Incident, { repairFile }: Question): Incident {
+  const [member] = incident.members;
+  if (incident.cause !== 'damaged-data' || member === undefined || !repairFile) return incident;
+  return { ...incident, remedy: rebuildWith(replaceCommands(member, repairFile)) };
 }
 
 /** The first few. */

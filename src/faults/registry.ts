@@ -1,5 +1,5 @@
 import { DrillError } from '../lib/errors.ts';
-import { nearest } from '../lib/parameters.ts';
+import { didYouMean, suggest } from '../lib/suggest.ts';
 import type { FaultFamily, FaultKind } from './define-fault.ts';
 import { bitFlip } from './disk/bit-flip.ts';
 import { dataLoss } from './disk/data-loss.ts';
@@ -57,6 +57,6 @@ export function faultNamed(name: string): FaultKind {
   if (found) return found;
   const names = faultKinds.map((kind) => kind.name);
   throw new DrillError(
-    `There is no fault \`${name}\`: did you mean \`${nearest(name, names)}\`? See \`drill fault list\`.`,
+    `There is no fault \`${name}\`${didYouMean(suggest(name, names))} See \`drill fault list\`.`,
   );
 }

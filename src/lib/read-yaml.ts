@@ -44,7 +44,8 @@ export function readYaml<T>(
     () => document.toJS(),
     (reason) => `${path} is not ${/^[aeiou]/.test(root) ? 'an' : 'a'} ${root}: ${reason}.`,
   );
-  const parsed = schema.safeParse(input);
+  if (input === null) throw new DrillError(`${path} is empty. ${hint}`);
+  const parsed = schema.safeParse(withoutExtensions(input));
   const placeOf = (fields: Fields): string => at(offsetOf(document, fields));
   if (parsed.success) return { content: parsed.data, placeOf };
   const { issues } = parsed.error;
@@ -56,6 +57,14 @@ export function readYaml<T>(
       ? at(offsetOf(document, [...issue.path, issue.keys[0] ?? ''], true))
       : placeOf(issue.path);
   throw new DrillError(`${place}: ${describeIssue(issue, root, fieldsAt, input)}.`);
+}
+
+/** As in Compose files, keys at the top that begin with `x-` only hold anchors. */
+export const extensionKey = /^x-/;
+
+function withoutExtensions(input: unknown): unknown {
+  if (typeof input !== 'object' || input === null || Array.isArray(input)) return input;
+  return Object.fromEntries(Object.entries(input).filter(([key]) => !extensionKey.test(key)));
 }
 
 /** Where a field begins, or else what contains it; `isKey` finds its name instead of its value. */

@@ -2,7 +2,7 @@ import { existsSync, globSync, readdirSync, statSync } from 'node:fs';
 import { basename, extname, join, matchesGlob } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { DrillError, exitCode, messageOf } from '../lib/errors.ts';
-import { nearest } from '../lib/parameters.ts';
+import { suggest } from '../lib/suggest.ts';
 import { checkDefinition } from './check-definition.ts';
 import { importFile } from './import-file.ts';
 import type { Scenario } from './scenario.ts';
@@ -78,9 +78,10 @@ function sourcesOf(
       name: nameOf(path),
       path,
     }));
+  const meant = suggest(pattern, [...builtInNames(), ...owned.map(nameOf)]);
+  const hint = meant === undefined ? '' : ` Did you mean \`${meant}\`?`;
   throw new DrillError(
-    `There is no drill or scenario file \`${pattern}\`. Did you mean \`${nearest(pattern, [...builtInNames(), ...owned.map(nameOf)])}\`? ` +
-      'See `drill list`.',
+    `There is no drill or scenario file \`${pattern}\`.${hint} See \`drill list\`.`,
   );
 }
 

@@ -1,5 +1,5 @@
 import { DrillError } from '../lib/errors.ts';
-import { nearest } from '../lib/parameters.ts';
+import { didYouMean, suggest } from '../lib/suggest.ts';
 import type { Exercise } from './exercise.ts';
 import { allMembersLost } from './exercises/all-members-lost.ts';
 import { deletedObjects } from './exercises/deleted-objects.ts';
@@ -34,6 +34,6 @@ export function exerciseOf(name: string): Exercise {
   const found = exercises[name];
   if (found) return found;
   throw new DrillError(
-    `There is no exercise \`${name}\`. Did you mean \`${nearest(name, Object.keys(exercises))}\`? See \`drill train\`.`,
+    `There is no exercise \`${name}\`${didYouMean(suggest(name, Object.keys(exercises)))} See \`drill train\`.`,
   );
 }

@@ -25,6 +25,15 @@ const flagsOf = (...words: string[]) =>
   readFlags('run', runFlags, [...words, '--output', folder.path]);
 const cellsOf = async (...words: string[]) => (await settleRun(flagsOf(...words), {})).cells;
 
+test('anchors may stand below `x-` keys, and a method may be in lower case', () => {
+  const text = (method: string) =>
+    `x-probe: &probe { http: 'http://localhost/a', method: ${method} }\nprobes: { x-ray: *probe }`;
+  const read = (method: string) => readApplication(written(folder.path, text(method), 'x.yaml'));
+  expect(read('post').probes).toEqual(read('POST').probes);
+  expect(read('post').probes).toMatchObject([{ name: 'x-ray' }]);
+  expect(() => read('send')).toThrow('application.probes.x-ray.method is "send"');
+});
+
 test('each expectation of an application becomes a check', async () => {
   const [only] = await cellsOf('kill', '--app', patroni, '--probe', 'true', '--probe-gap', '1s');
   expect(only?.id).toMatch(/^kill app=patroni members=3/);

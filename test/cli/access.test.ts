@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { readCredentials, readEndpoints, readTargets } from '../../src/cli/access.ts';
+import { readCredentials, readEndpoints } from '../../src/cli/access.ts';
+import { readTargets } from '../../src/cli/on/read-named.ts';
 import { temporaryFolder, written } from '../fixtures/snapshots.ts';
 
 /** What drill reads of it, before it connects. */

@@ -26,7 +26,7 @@ async function wrongAdvice(source: string): Promise<string[]> {
   const found = await Promise.all(
     recommended(source).map(async ({ name, flags }) => {
       const command = await commands[name]?.load();
-      if (!command) return isGroup(name) ? [] : [`drill ${name}`];
+      if (!command) return isGroup(name) || name === 'help' ? [] : [`drill ${name}`];
       const known = ['help', ...Object.keys(command.default.flags)];
       return flags.filter((flag) => !known.includes(flag)).map((flag) => `drill ${name} --${flag}`);
     }),

@@ -86,7 +86,7 @@ test('formats the command line with the same values, without defaults', () => {
 
 test.each([
   ['--membrs 3', 'There is no flag `--membrs`: did you mean `--members`? See `drill try --help`.'],
-  ['-x', 'There is no flag `-x`: did you mean `--to`? See `drill try --help`.'],
+  ['-x', 'There is no flag `-x`. See `drill try --help`.'],
   ['--name', '`--name` needs a value. See `drill try --help`.'],
   ['--keep=no', '`--keep` takes only true or false, but got `--keep=no`.'],
   ['--name a --name b', '`--name` is given 2 times: give one value.'],

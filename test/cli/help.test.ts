@@ -29,3 +29,36 @@ test('a command group lists its commands', async () => {
     /^Commands:\n {2}fault inject .*\n {2}fault list/,
   );
 });
+
+test.for([
+  ['help', '--help'],
+  ['-h', '--help'],
+  ['help help', '--help'],
+  ['help fault', 'fault'],
+  ['help backup verify', 'backup verify --help'],
+  ['restore -h', 'restore --help'],
+])('`%s` is `%s`', async ([words = '', same = '']) => {
+  const expected = await drillHere(same.split(' '));
+  expect(await drillHere(words.split(' '))).toEqual({ ...expected, exitCode: 0 });
+});
+
+test.for([
+  ['diagnos', 'command `diagnos`: did you mean `diagnose`?'],
+  ['diag', 'command `diag`: did you mean `diagnose`?'],
+  ['lsit', 'command `lsit`: did you mean `list`?'],
+  ['help bakup', 'command `bakup`: did you mean `backup`?'],
+  ['fualt', 'command `fualt`: did you mean `fault`?'],
+  ['fault hael', 'command `fault hael`: did you mean `fault heal`?'],
+  [
+    'verify',
+    'command `verify`: did you mean `train verify` or `backup verify` or `restore verify`?',
+  ],
+  ['status', 'command `status`. See'],
+  ['fault undo', 'command `fault undo`. See'],
+  ['run --endpoints a:1', 'flag `--endpoints`. See'],
+  ['diagnose --endpoint a:1', 'flag `--endpoint`: did you mean `--endpoints`?'],
+])('`%s` gets a suggestion only if one is close', async ([words = '', message]) => {
+  const { exitCode, stderr } = await drillHere(words.split(' '));
+  expect(stderr).toContain(`There is no ${message}`);
+  expect(exitCode).toBe(3);
+});

@@ -7,7 +7,7 @@ import { logWriter, put } from '../fixtures/rescue/log-writer.ts';
 import { temporaryFolder } from '../fixtures/snapshots.ts';
 
 test.each([
-  [[], 'Name the data folders of the members, or their cluster file with `--on`.'],
+  [[], 'Name the data folders of the members, or their cluster with `--on`.'],
   [['m1', '--until', '5', '--deletions'], '`--deletions` saves nothing'],
   [['m1', '--etcd', '3.7.5', '--etcd-program', 'etcd'], 'both name what replays'],
   [['m1', '--wal-dir', 'wal'], '`--wal-dir wal` does not begin with one of the data folders'],

@@ -151,7 +151,7 @@ test('`gameday check` tries the webhooks of a plan that starts its own cluster',
 
 test('a member that never started is a warning', async () => {
   await using etcd = await startMember({ others: [{ ID: 2n, peerURLs: ['http://127.0.0.1:2'] }] });
-  const { exitCode, stdout, stderr } = await drillHere(['attach', '--endpoints', etcd.address]);
+  const { exitCode, stdout, stderr } = await drillHere(['attach', etcd.address]);
   expect(exitCode).toBe(0);
   expect(stderr).toMatch(/^drill: Warning: .*http:\/\/127\.0\.0\.1:2/);
   expect(stdout).not.toContain('No drill runs');
@@ -218,7 +218,7 @@ test.for(['attach', 'upgrade check --to 3.7.4', 'gameday check'])(
 test('hosts may be separated by a comma and a space', async () => {
   // Neither is a valid name, so nothing is asked.
   const { stderr } = await drillHere(['attach', '--hosts', ' a!, b!']);
-  expect(stderr).toContain('`--hosts a!`: expected names');
+  expect(stderr).toContain('`a!` is no host: expected names');
 });
 
 test('a parameter that only changes how drill starts etcd is named in a notice', () => {

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { resultJson } from '../../src/cli/upgrade/result-json.ts';
 import * as result from '../../src/cli/upgrade/result-text.ts';
 import * as diagnosis from '../../src/diagnosis/diagnose.ts';
 import {
@@ -342,4 +343,19 @@ test.each([
   const settings = { 'listen-client-urls': 'https://a:2379', ...more };
   const state = facts('3.3.0', { version, settings, flags: ['--trusted-ca-file'] });
   expect(resultText(state, '3.4.45', []).includes('`--checked client-certificates`')).toBe(may);
+});
+
+test('the JSON has the result, what blocks the change, and what was not checked', async () => {
+  const json = flat(resultJson);
+  const open = json(facts('3.5.0'), '3.6.16', [], []);
+  const names = open.unchecked.filter((each) => each.needsConfirmation).map(({ name }) => name);
+  expect(open).toMatchObject({ result: 'unknown', to: '3.6.16', clusterVersion: '3.5.0' });
+  expect(json(facts('3.5.0'), '3.6.16', [], names).result).toBe('safe');
+  const blockers = [{ rule: 'skipped-minor', why: 'it skips 3.6', first: 'Upgrade to 3.6.' }];
+  expect(json(facts('3.5.0'), '3.7.5', blockers, names)).toMatchObject({
+    result: 'blocked',
+    blockers,
+  });
+  const { exitCode, stdout } = await drillHere(['upgrade', 'check', '--to', '4.0.0', '--json']);
+  expect([exitCode, JSON.parse(stdout).result]).toEqual([2, 'unknown']);
 });

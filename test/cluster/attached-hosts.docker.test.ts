@@ -55,13 +55,18 @@ afterAll(async () => {
 });
 
 test('drills members on hosts through ssh, and leaves nothing there', async () => {
-  const find = ['attach', '--hosts', names.join(','), '--save', file];
+  const find = ['attach', `ssh:${names.join()}`, '--save', file];
   const { stdout } = await until('the cluster to be found', 60_000, async () => {
     const found = await drill(find, { env });
     return found.exitCode === 0 ? found : undefined;
   });
   expect(stdout).toMatch(/rack1.* etcd 3\.7\.5 +etcd on rack1/);
   expect(stdout).toContain('kill and stop are not possible on rack1, rack2 and rack3');
+
+  const backup = await drill(['backup', '--on', `ssh:${names.join()}`, '--to', folder.path], {
+    env,
+  });
+  expect(backup).toMatchObject({ exitCode: 0, stdout: expect.stringMatching(/^saved /) });
 
   const flags = ['--short', '--on', file, '--yes', '--without-backup'];
   const refused = await drill(['run', 'kill', ...flags], { env });

@@ -44,7 +44,7 @@ beforeAll(async () => {
   project = await startComposeProject(name);
   await exits(0, 'attach', `compose:${name}`, '--save', 'prod.yaml');
   await put('saved');
-  await exits(0, 'backup', ...on, '--to', 'backups');
+  await exits(0, 'backup', '--on', `compose:${name}`, '--to', 'backups');
   await put('later');
 }, 600_000);
 afterAll(async () => {
@@ -84,11 +84,14 @@ test('after two lost disks, the restored cluster is rescued and restored again',
   await put('since/a', 'since/b');
   await project.compose('kill', 'etcd1', 'etcd2');
   for (const member of ['etcd1', 'etcd2']) await project.inVolume(member, 'rm -r /data/etcd');
-  await drill(['attach', `compose:${name}`, '--save', 'prod.yaml'], options);
+  const containers = `docker:${project.names.map((member) => `${name}-${member}-1`).join()}`;
   // The log of one voter in three may lack a write.
-  const [, rescued = ''] =
-    /saved (\S+\.db)/.exec(await exits(2, 'rescue', ...on, '--to', 'backups')) ?? [];
-  expect(await exits(0, 'restore', rescued, ...on, '--yes')).toContain('3 of 3 keys match');
+  const output = await exits(2, 'rescue', '--on', containers, '--to', 'backups');
+  const [, attach = '', next = ''] =
+    /`drill (attach .*)`, then `drill (restore .*)`/.exec(output) ?? [];
+  expect(attach).toBe(`attach ${containers} --save cluster.yaml`);
+  await exits(0, ...attach.split(' '));
+  expect(await exits(0, ...next.split(' '), '--yes')).toContain('3 of 3 keys match');
   await expectKeys('saved', 'since/a', 'since/b');
 });
 

@@ -122,6 +122,12 @@ test('two of three members lose their disks: attach finds them, and one command 
   for (const host of hosts.names.slice(0, 2))
     await onHost(host, 'systemctl kill -s KILL etcd; systemctl stop etcd; rm -rf /srv/*');
   rmSync(join(folder.path, 'prod.yaml'));
+  const direct = `ssh:${hosts.names.join()}`;
+  expect((await run('diagnose', '--on', direct)).stdout).toMatch(
+    new RegExp(
+      `attach ${direct} --save cluster.yaml\n.*rescue .*\n.*restore backups --on cluster.yaml`,
+    ),
+  );
   expect((await attach()).stdout).toContain('prod.yaml');
   const output = await succeed(...restore, '--yes');
   expect(output).toContain('restore3 has newer data than the backup');

@@ -153,6 +153,9 @@ describe('with TLS and flags, without a shell', () => {
     expect(said).toContain('`--toolbox IMAGE`');
   });
 
+  test('`--on` takes the StatefulSet without a file', async () =>
+    expect(await perform('backup', '--on', 'k8s:tls/etcd', '--to', 'direct')).toMatch(/^saved /));
+
   test('the rules are gone within 10 s after `kill -9`, and nothing of drill is left here', async () => {
     const rules = async (): Promise<string> => {
       const script = `for pid in $(pgrep -f '^etcd .*--name=etcd-'); do nsenter -t $pid -n iptables-save; done`;

@@ -1,6 +1,7 @@
 import { setImmediate as breathe } from 'node:timers/promises';
 import { codeOf, DrillError } from '../../lib/errors.ts';
 import { type SnapshotSource, sourceOf } from '../packed/snapshot-source.ts';
+import { readBuckets } from '../snapshot/bolt/buckets.ts';
 import { readClusterState } from '../snapshot/cluster-state.ts';
 import { Damaged } from '../snapshot/damaged.ts';
 import { revisions, type StoredRevision } from '../snapshot/revisions.ts';
@@ -15,6 +16,7 @@ export async function readDatabase(
 ): Promise<Database | DamagedDatabase> {
   let index: number | undefined;
   try {
+    if (isNew(path)) return newDatabase;
     const head = headOf(name, path);
     index = head.index;
     using file = openSnapshotFile(path);
@@ -32,6 +34,16 @@ export async function readDatabase(
     return { damage, ...(index !== undefined && { index }) };
   }
 }
+
+/** On an empty disk, etcd creates the file first, and its keyspace only once it has joined a cluster. */
+function isNew(path: string): boolean {
+  using file = openSnapshotFile(path);
+  const buckets = readBuckets(file.database);
+  if (buckets.has('key')) return false;
+  return buckets.size === 0 || readClusterState(file).consistentIndex === 0;
+}
+
+export const newDatabase: DamagedDatabase = { damage: 'it has no keyspace yet' };
 
 /** A bad sector must not cost the log of the member, but a better copy may still have the data. */
 export const unreadableDatabase: DamagedDatabase = { damage: 'the disk cannot read it' };

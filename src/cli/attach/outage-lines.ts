@@ -1,7 +1,8 @@
 import { whyMistyped } from '../../cluster/external/find/misnamed.ts';
 import type { MemberLocation } from '../../cluster/external/identify-members.ts';
-import { type Attendance, outageOf } from '../../cluster/external/read-attendance.ts';
+import { type Attendance, listedIn, outageOf } from '../../cluster/external/read-attendance.ts';
 import { explainOutage, isDown } from '../../diagnosis/down/explain-down.ts';
+import type { RepairFile } from '../../diagnosis/down/repair-commands.ts';
 import { SeveralClusters } from '../../etcd/by-cluster.ts';
 import { describeMissing } from '../../etcd/find-members.ts';
 import { DrillError } from '../../lib/errors.ts';
@@ -13,13 +14,13 @@ import { tableOf } from './table.ts';
 export function outageLines(
   places: readonly MemberLocation[],
   attendance: Attendance,
-  clusterFile: string,
+  file: RepairFile,
 ): string[] {
   const { answers, alone, silent } = attendance;
   const [clusterId, ...others] = new Set(answers.map(({ status }) => status.clusterId));
   if (clusterId !== undefined && others.length > 0)
     throw new SeveralClusters('These members belong to', [clusterId, ...others]);
-  const listed = answers.find((each) => each.listed.length > 0)?.listed ?? [];
+  const listed = listedIn(attendance);
   const absent = listed.filter(({ id }) => !answers.some(({ status }) => status.memberId === id));
   const mistyped = whyMistyped(attendance);
   if (mistyped !== undefined) throw new DrillError(mistyped);
@@ -39,8 +40,7 @@ export function outageLines(
     ];
   });
   const unnamed = absent.filter(({ name }) => !silent.some((each) => each.name === name));
-  const size = Math.max(places.length, listed.filter(({ isLearner }) => !isLearner).length);
-  const problems = explainOutage(outageOf(attendance, clusterFile, size));
+  const problems = explainOutage(outageOf(attendance, file, places.length));
   return [
     `Cluster ${clusterId ? `${clusterId} ` : ''}with ${amount(places.length, 'member')}, ${silent.filter(isDown).length + alone.length} down`,
     '',

@@ -3,10 +3,10 @@ import { type FlagTable, type FlagValues, inGroup } from '../flags.ts';
 
 /** Of every command that takes a folder of `drill backup --follow`. */
 export const momentFlags = inGroup('A folder with changes', {
-  until: flag.text('TIME|REVISION', 'Use the data as it was then', {
+  until: flag.text('TIME|REVISION', 'Use the data as it was at this time or revision', {
     otherwise: 'the newest moment',
   }),
-  'etcd-program': flag.text('FILE', 'Replay the changes with this program of etcd', {
+  'etcd-program': flag.text('FILE', 'Replay the saved changes with this etcd binary', {
     otherwise: 'from PATH, else Docker',
   }),
 } as const satisfies FlagTable);

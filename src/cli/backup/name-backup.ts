@@ -15,9 +15,13 @@ import { momentFlags } from './moment-flags.ts';
 
 /** How `rehearse` and `backup verify` are told which backup is meant. */
 export const backupFlags = {
-  file: flag.argument('FILE|FOLDER', 'The backup, a folder for its newest one, or - for a pipe', {
-    required: true,
-  }),
+  file: flag.argument(
+    'FILE|FOLDER',
+    'A backup, a folder (uses its newest backup), or - for a pipe',
+    {
+      required: true,
+    },
+  ),
   manifest: flag.text('FILE', 'Read the manifest of the backup from FILE', {
     otherwise: 'the one beside it',
   }),

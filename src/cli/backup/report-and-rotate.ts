@@ -14,6 +14,26 @@ interface Reported extends Backup {
   readonly earlier?: readonly KeptBackup[];
 }
 
+/** What `drill backup --json` prints. */
+interface BackupJson {
+  /** The new backup. */
+  readonly path: string;
+  /** Its [manifest](#manifest-of-a-backup). */
+  readonly manifest: Backup['manifest'];
+  /** The members whose data is the `same` as the backup's, is `different`, or was `notCompared` (each with the reason). `neverCompared` names what drill compares with no member. */
+  readonly comparison?: Backup['comparison'];
+  /** The version to which a downgrade is enabled, if one is. */
+  readonly downgradeTo?: string | undefined;
+  /** As in the manifest. */
+  readonly staleMembers?: number | undefined;
+  /** As in the manifest. */
+  readonly orphanedKeys?: number | undefined;
+  /** The members whose snapshots were rejected before this one was taken. */
+  readonly rejected?: readonly string[];
+  /** The older backups that `--keep` and `--keep-last` removed. */
+  readonly removed: readonly string[];
+}
+
 type Judged = Pick<Reported, 'manifest' | 'earlier' | 'downgradeTo' | 'orphanedKeys'>;
 
 /** Prints the new backup even if removing old ones fails. JSON is one document, with what was removed. */
@@ -39,23 +59,17 @@ export async function reportAndRotate(
     requireSound(backup);
     await rotate(removed);
   } finally {
-    if (json)
-      print(
-        JSON.stringify(
-          {
-            path,
-            manifest,
-            comparison,
-            downgradeTo,
-            staleMembers,
-            orphanedKeys,
-            ...(rejected.length > 0 && { rejected }),
-            removed,
-          },
-          null,
-          2,
-        ),
-      );
+    const result: BackupJson = {
+      path,
+      manifest,
+      comparison,
+      downgradeTo,
+      staleMembers,
+      orphanedKeys,
+      ...(rejected.length > 0 && { rejected }),
+      removed,
+    };
+    if (json) print(JSON.stringify(result, null, 2));
     else for (const name of removed) print(`removed ${name}`);
   }
 }

@@ -16,7 +16,7 @@ export const unattendedFlags = inGroup('Unattended', {
   'metrics-file': flag.text('FILE', 'Write metrics for the node exporter to FILE, a .prom file', {
     reproduce: false,
   }),
-  'webhook-file': flag.text('FILE', 'Report a failure to the webhook whose address is in FILE', {
+  'webhook-file': flag.text('FILE', 'Report a failure to the webhook whose URL is in FILE', {
     otherwise: 'DRILL_WEBHOOK',
     reproduce: false,
   }),

@@ -23,14 +23,14 @@ export default command({
     json,
   },
   notes: [
-    'Reads the checksum, every page and every revision; `etcdutl snapshot status` does not, and accepts damaged files. To verify that a backup restores, run `drill rehearse FILE`.',
-    'For a folder of `drill backup --follow`, it reads all files, and lists what can be restored, the gaps and the large deletions. With `--until`, it saves that moment as a backup in `moments/`, and verifies that.',
+    'It checks the checksum, every page and every revision, so it finds damage that `etcdutl snapshot status` misses. To verify that a backup restores, run `drill rehearse FILE`.',
+    'In a folder that `drill backup --follow` writes, it reads all files, and lists the periods that can be restored, the gaps and the large deletions. With `--until`, it saves that moment as a backup in `moments/`, and verifies that.',
   ],
   exitCodes: {
     0: 'The backup is intact',
     1: 'The backup does not match its manifest, is older than `--max-age`, or has a flaw that made `drill backup` fail',
-    2: 'With `--max-age`: its age is unknown',
-    3: 'The file is damaged or not a snapshot, or the newest backup of the folder is in doubt',
+    2: '`--max-age` is given, but the age of the backup is unknown',
+    3: 'The file is damaged or not a snapshot, or drill cannot tell which backup of the folder to use',
   },
   run: async (flags) => {
     const { json: asJson, manifest, 'skip-hash-check': isAccepted } = flags;

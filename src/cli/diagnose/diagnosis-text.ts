@@ -1,3 +1,4 @@
+import { onCluster } from '../../diagnosis/commands.ts';
 import { type Diagnosis, type ClusterFinding, speedRules } from '../../diagnosis/diagnose.ts';
 import { answering } from '../../diagnosis/members.ts';
 import type { Problem } from '../../diagnosis/rule.ts';
@@ -6,7 +7,7 @@ import { quoted } from '../../lib/advice.ts';
 import { listed } from '../../lib/listed.ts';
 import { amount, sentenceCase } from '../../lib/format.ts';
 import { hanging, wrapped } from '../../report/formats/terminal/layout.ts';
-import { program } from '../screen.ts';
+import { commandAsStarted, program } from '../screen.ts';
 import { asRoot } from './as-root.ts';
 
 const columns = 80;
@@ -60,13 +61,14 @@ export const brokenText = ({ findings }: Diagnosis): string[] => [
 ];
 
 /** No finding, because metrics tell neither when that was nor why. */
-function pastElections({ members, clusterFile }: ClusterState): string[] {
+function pastElections(state: ClusterState): string[] {
+  const { members } = state;
   const changes = Math.max(
     0,
     ...members.map(({ metrics }) => (metrics.value?.leadersSeen ?? 0) - 1),
   );
   if (changes === 0) return [];
-  const logs = clusterFile === undefined ? 'LOG...' : `--on ${quoted(clusterFile)}`;
+  const logs = onCluster(state).map(quoted).join(' ') || 'LOG...';
   return [
     `Members have seen up to ${amount(changes, 'leader change')} since their start. Their logs say why:`,
     `  ${program()} explain ${logs}`,
@@ -100,7 +102,7 @@ export function findingLines(
     ...marked(severity === 'failure' ? '✗' : '!', sentenceCase(why, members)),
     ...wrapped(`${remedy}${commands.length > 0 ? ':' : '.'}`, '      ', columns),
     // A command is never wrapped, so that it can be copied.
-    ...commands.map((each) => `        ${each.replace(/^drill(?= )/, () => program())}`),
+    ...commands.map((each) => `        ${commandAsStarted(each)}`),
   ];
 }
 

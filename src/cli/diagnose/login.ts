@@ -1,22 +1,32 @@
 import { dirname, resolve } from 'node:path';
-import { parseClusterFile } from '../../cluster/external/cluster-file.ts';
+import { type ClusterFile, parseClusterFile } from '../../cluster/external/cluster-file.ts';
 import type { Login } from '../../diagnosis/commands.ts';
 import { fromHere } from '../../lib/from-here.ts';
 import type { AccessFlags } from '../access.ts';
+import { directCluster } from '../on/direct-cluster.ts';
+import { fileForRepairs } from '../on/file-for-repairs.ts';
+import { accessNames, type ClusterFlags, flagWords } from '../on/flags.ts';
 
-const names = ['cacert', 'cert', 'key', 'user', 'password-file'] as const;
+const names = [
+  'cacert',
+  'cert',
+  'key',
+  'user',
+  'password-file',
+  'insecure-skip-tls-verify',
+] as const;
 
-/** What recommended commands need besides an endpoint. `etcdctl` reads its variables itself. */
+/**
+ * What recommended commands need besides an endpoint. `etcdctl` reads its variables itself. `tls`: the certificates that
+ * were found for a cluster without a file.
+ */
 export function loginOf(
-  given: AccessFlags & { readonly on?: string | undefined },
+  given: ClusterFlags,
   env: NodeJS.ProcessEnv,
+  tls?: ClusterFile['tls'],
 ): Login {
   const { on } = given;
-  const access = on === undefined ? given : { ...accessIn(on), ...given };
-  const login = [
-    ...names.flatMap((name) => (access[name] === undefined ? [] : [`--${name}`, access[name]])),
-    ...(given['insecure-skip-tls-verify'] ? ['--insecure-skip-tls-verify'] : []),
-  ];
+  const login = flagWords({ ...accessIn(on, tls), ...given }, names);
   const overridden = Object.keys(env).filter(
     (name) =>
       login.includes(
@@ -30,13 +40,19 @@ export function loginOf(
     login,
     ...(overridden.length > 0 && { overridden }),
     hasVariable: env['ETCDCTL_ENDPOINTS'] !== undefined,
-    ...(on !== undefined && { clusterFile: on }),
+    ...(on !== undefined && {
+      ...fileForRepairs(on, given, env),
+      clusterFlags: flagWords(given, ['on', 'context']),
+      accessFlags: flagWords(given, accessNames),
+    }),
   };
 }
 
 /** The paths are those on the host that holds the files, if that is not this machine. */
-function accessIn(on: string): AccessFlags {
-  const { tls = {}, user } = parseClusterFile(on);
+function accessIn(on: string | undefined, found: ClusterFile['tls']): AccessFlags {
+  if (on === undefined) return {};
+  const ofHosts = { tls: found?.host === undefined ? {} : found, user: undefined };
+  const { tls = {}, user } = directCluster(on) ? ofHosts : parseClusterFile(on);
   const path = (file: string): string =>
     tls.host === undefined ? fromHere(resolve(dirname(on), file)) : file;
   return {

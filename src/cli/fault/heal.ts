@@ -7,6 +7,7 @@ import type { Engine } from '../../docker/engine.ts';
 import { DrillError } from '../../lib/errors.ts';
 import { nearest } from '../../lib/parameters.ts';
 import { command } from '../command.ts';
+import { refuseDirectCluster } from '../on/file-for-repairs.ts';
 import { listRuns } from '../../cluster/started/list-runs.ts';
 import { findRun, isClusterFile } from '../find-run.ts';
 import { say, warnings } from '../screen.ts';
@@ -18,9 +19,12 @@ const byHand =
 export default command({
   flags: {
     fault: flag.argument('ID', 'Id of a fault; see `drill fault list --on RUN`'),
-    on: flag.text('RUN', 'Choose the run, or a file of `drill attach`', { required: true }),
-    all: flag.switch('Revert all faults of drill, and start the members that it stopped'),
+    on: flag.text('RUN', 'Choose a live run, or a file from `drill attach --save`', {
+      required: true,
+    }),
+    all: flag.switch('Revert all faults, and start the members that drill stopped'),
   },
+  checkWords: refuseDirectCluster,
   run: async ({ fault, on, all }) => {
     if ((fault === undefined) !== all)
       throw new DrillError(
@@ -28,9 +32,7 @@ export default command({
       );
     if (isClusterFile(on)) {
       if (!all)
-        throw new DrillError(
-          'On a cluster of your own, faults are reverted together: add `--all`.',
-        );
+        throw new DrillError('On an external cluster, faults are reverted together: add `--all`.');
       const connect = () => connectEngine({ env: process.env });
       for (const line of await healAttached(await readClusterFile(on, process.env), connect))
         say(line);

@@ -1,4 +1,5 @@
 import { command } from '../command.ts';
+import { refuseDirectCluster } from '../on/file-for-repairs.ts';
 import { injectByHand } from './inject-by-hand.ts';
 import { injectFlags, settleFault } from './settle-fault.ts';
 
@@ -20,5 +21,6 @@ export default command({
     4: 'The fault could not be reverted; the message says what to do',
     130: 'Interrupted; the fault was reverted',
   },
+  checkWords: refuseDirectCluster,
   run: async (flags) => injectByHand(settleFault(flags)),
 });

@@ -1,4 +1,3 @@
-import { readClusterFile } from '../../cluster/external/cluster-file.ts';
 import { machineName } from '../../cluster/external/identify-members.ts';
 import { describeExternal } from '../../cluster/external/limits.ts';
 import { faultsOnAttached } from '../../cluster/external/list-faults.ts';
@@ -9,18 +8,24 @@ import { faultKinds } from '../../faults/registry.ts';
 import { command, json } from '../command.ts';
 import { listRuns } from '../../cluster/started/list-runs.ts';
 import { findRun, isClusterFile } from '../find-run.ts';
+import { directCluster } from '../on/direct-cluster.ts';
+import { type ClusterFlags, clusterNote, podFlags } from '../on/flags.ts';
+import { readNamed } from '../on/read-named.ts';
 import { listing } from '../listing.ts';
 import { print, say, warnings } from '../screen.ts';
 import { flag } from '../flag.ts';
 
 export default command({
   flags: {
-    on: flag.text('RUN', 'List the active faults of a run, or of a file of `drill attach`'),
+    on: flag.text('RUN|CLUSTER', 'List the active faults of this run or cluster'),
     json,
+    context: podFlags.context,
   },
-  run: async ({ on, json: asJson }) => {
+  notes: [clusterNote],
+  run: async (given) => {
+    const { on, json: asJson } = given;
     if (on === undefined) return void process.stdout.write(kinds(asJson));
-    const faults = await activeFaults(on);
+    const faults = await activeFaults(on, given);
     if (asJson) print(JSON.stringify(faults, null, 2));
     else if (faults.length === 0) say(`no leased fault is active on ${on}`);
     else say(...faults.map(({ fault, owner, title }) => `${fault}  ${title}  (${by(owner)})`));
@@ -41,10 +46,10 @@ const describe = (kind: FaultKind): string => {
   return listing(`${name} (${family}, ${undo})`, texts, parameters);
 };
 
-async function activeFaults(name: string): Promise<RegisteredFault[]> {
+async function activeFaults(name: string, given: ClusterFlags): Promise<RegisteredFault[]> {
   const connect = () => connectEngine({ env: process.env });
-  if (isClusterFile(name)) {
-    const places = await readClusterFile(name, process.env);
+  if (isClusterFile(name) || directCluster(name)) {
+    const { places } = await readNamed(given, process.env);
     for (const { target } of places.filter((place) => !machineName(place)))
       warnings.write(`drill: Not checked: of ${target.address}, only the client port is known.\n`);
     return faultsOnAttached(places, connect);

@@ -7,8 +7,10 @@ import { type GuestFlags, guestFlags } from '../run-flags.ts';
 import { flag } from '../flag.ts';
 
 export const injectFlags = {
-  fault: flag.argument('FAULT', 'Name; see `drill fault list`', { required: true }),
-  on: flag.text('RUN', 'Choose a live run, or a file of `drill attach`', { required: true }),
+  fault: flag.argument('FAULT', 'Name of the fault; see `drill fault list`', { required: true }),
+  on: flag.text('RUN', 'Choose a live run, or a file from `drill attach --save`', {
+    required: true,
+  }),
   target: flag.text('MEMBERS', 'Choose members by role or name', { default: 'leader' }),
   towards: flag.text('MEMBERS', 'Choose the other end of a network fault', {
     otherwise: 'all others',

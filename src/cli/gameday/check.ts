@@ -26,7 +26,11 @@ export default command({
     plan: flag.argument('PLAN', 'A game day as a YAML file', { required: true }),
   },
   notes: ['It breaks nothing. It writes one key to the cluster, and sends a test notification.'],
-  exitCodes: { 0: 'The day can begin', 1: 'Something is missing', 3: 'The plan cannot be read' },
+  exitCodes: {
+    0: 'The game day can begin',
+    1: 'Something that the plan needs is missing',
+    3: 'The plan cannot be read',
+  },
   run: async ({ plan: path }) => {
     const { plan, placeOf } = readPlan(path);
     const mistakes = await findMistakes(plan);

@@ -13,7 +13,7 @@ export const dayFlags = {
   port: flag.integer({ min: 0, max: 65_535 }, 'Show the page on this port of 127.0.0.1', {
     default: '0',
   }),
-  listen: flag.text('ADDRESS', 'Show the page to others too, with TLS, on this address'),
+  listen: flag.text('ADDRESS', 'Also serve the page on this address, with TLS, for other people'),
 } as const;
 
 export default command({
@@ -25,8 +25,8 @@ export default command({
   exitCodes: {
     0: 'Every stage passed',
     1: 'A stage failed, or the day was stopped',
-    2: 'Inconclusive: nothing failed, but something is not known',
-    3: 'It did not start',
+    2: 'Inconclusive: nothing failed, but not everything could be checked',
+    3: 'The game day did not start',
     4: 'Something could not be reverted or removed; the output says what to do',
   },
   run: async ({ plan: path, output, port, listen }) => {

@@ -17,7 +17,7 @@ export default command({
     ...dayFlags,
   },
   notes: [
-    'Saving a plan starts nothing: it runs at its next time. One game day at a time uses a cluster; what is missed is skipped and reported.',
+    'A new or changed plan first runs at its next scheduled time. Only one game day uses a cluster at a time. A game day that misses its time is skipped and reported.',
   ],
   run: async ({ folder: plans, output, port, listen }) => {
     if (!existsSync(plans))

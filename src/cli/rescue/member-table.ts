@@ -3,6 +3,7 @@ import type { Copied } from '../../backup/rescue/copy-cluster.ts';
 import { type Folder, isIntact, lastOf, type Log } from '../../backup/rescue/evidence.ts';
 import type { Judgement } from '../../backup/rescue/judge/judge.ts';
 import type { Standing } from '../../backup/rescue/judge/standing.ts';
+import { newDatabase } from '../../backup/rescue/read-database.ts';
 import type { Examined } from '../../backup/rescue/rescue.ts';
 import { count } from '../../lib/format.ts';
 
@@ -43,6 +44,7 @@ export function memberRows(
 
 function databaseText(database: Folder['database'], { witnesses, routes }: Judgement): string {
   if (database === undefined) return 'missing';
+  if (database === newDatabase) return 'empty, as on a new disk';
   if (!isIntact(database)) return `damaged: ${database.damage}`;
   const revision = `revision ${count(database.revision)}`;
   if (witnesses.includes(database)) return `whole, ${revision}`;

@@ -5,26 +5,29 @@ import { startable } from '../../backup/rescue/judge/startable.ts';
 import { minorFor } from '../../backup/rescue/replay/find-etcd.ts';
 import type { Examined, Rescued } from '../../backup/rescue/rescue.ts';
 import { isPointInTime } from '../../backup/take/manifest.ts';
+import { drillCommand, type Login, repairAdvice } from '../../diagnosis/commands.ts';
 import { advice } from '../../lib/advice.ts';
 import { listed, nameList } from '../../lib/listed.ts';
 
-/** The least that brings the cluster back. `copies` and `on` are those of a cluster file. */
+/** The least that brings the cluster back. `copies` and `login` are those of `--on`. */
 export function nextLines(
   { path, manifest, doubts }: Rescued,
   examined: Examined,
   copies: readonly Copied[],
-  on = 'CLUSTER.yaml',
+  login: Login = {},
 ): string[] {
-  const restore = advice`restore ${path} --on ${on}`;
+  const cluster = { clusterFile: 'CLUSTER.yaml', ...login };
+  const restore = repairAdvice(cluster, ['restore', path]);
+  const recover = ['recover', '--from', path, '--prefix', 'PREFIX'];
   if (isPointInTime(manifest))
     return [
-      `Next: write back deleted keys with ${advice`recover --from ${path} --prefix PREFIX --on ${on}`},`,
+      `Next: write back deleted keys with ${repairAdvice(cluster, recover)},`,
       `  or take the whole cluster back with ${restore}`,
     ];
   if (examined.folders.some(({ name }) => isSetAside(name)))
     return [
       `This is the data from before a restore. Next: write back the keys that the cluster lacks with`,
-      `  ${advice`recover --from ${path} --prefix PREFIX --other-cluster --on ${on}`}`,
+      `  ${repairAdvice(cluster, [...recover, '--other-cluster'])}`,
     ];
   if (doubts.some(({ code }) => code === 'overlooked-data'))
     return [
@@ -40,13 +43,13 @@ export function nextLines(
   // The copy of a running member says little about it, and a restore would drop what it acknowledges meanwhile.
   if (serving.length > copies.length / 2)
     return [
-      `Most members answer, so the cluster may need no restore. Next: ${advice`diagnose --on ${on}`}`,
+      `Most members answer, so the cluster may need no restore. Next: \`${drillCommand({ ...cluster, members: [] }, ['diagnose'])}\``,
     ];
   const [better] = doubts
     .filter((doubt) => doubt.code === 'other-backup')
     .toSorted((a, b) => b.revision - a.revision);
   if (better && better.revision > manifest.revision)
-    return [`Next, if you find nothing better: ${advice`restore ${better.path} --on ${on}`}`];
+    return [`Next, if you find nothing better: ${repairAdvice(cluster, ['restore', better.path])}`];
   const { sound, broken, isMajority } = startable(examined, serving);
   // Members that start apply their logs with their own release.
   if (doubts.some(({ code }) => code !== 'other-release' || !isMajority))
@@ -71,7 +74,7 @@ export function nextLines(
   return [
     `The cluster needs no restore: the files of ${listed(sound)} are whole.`,
     `Next: start them, with ${minor > 0 ? `etcd 3.${minor} and ` : ''}the same addresses as before.`,
-    ...replaceLines(broken, copies, on),
+    ...replaceLines(broken, copies, cluster),
   ];
 }
 
@@ -79,11 +82,15 @@ export function nextLines(
 const isSetAside = (folder: string): boolean => basename(folder).startsWith('member.before-');
 
 /** A member whose files were not read may be sound. */
-function replaceLines(broken: readonly string[], copies: readonly Copied[], on: string): string[] {
+function replaceLines(
+  broken: readonly string[],
+  copies: readonly Copied[],
+  cluster: Login,
+): string[] {
   const [first] = broken;
   if (first === undefined) return [];
   const isKnown = copies.every(({ unread }) => unread === undefined) && copies.length > 0;
-  const replace = advice`replace ${first} --on ${on}`;
+  const replace = repairAdvice(cluster, ['replace', first]);
   const keep = isKnown
     ? `Keep ${listed(broken)} stopped.`
     : `Start ${listed(broken)} only with whole files.`;

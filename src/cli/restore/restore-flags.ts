@@ -1,7 +1,7 @@
 import { DrillError } from '../../lib/errors.ts';
-import { on } from '../access.ts';
 import { momentFlags } from '../backup/moment-flags.ts';
 import { type FlagTable, type FlagValues, inGroup } from '../flags.ts';
+import { onFile } from '../on/flags.ts';
 import { flag } from '../flag.ts';
 
 /** Of every command that reads a backup. */
@@ -17,10 +17,13 @@ export const operatorPaused = flag.switch(
 export const breakLock = flag.switch('Take over from a repair or drill that hangs');
 
 export const restoreFlags = {
-  file: flag.argument('FILE|FOLDER', 'The backup, a folder for its newest one, or - for a pipe'),
-  on: { ...on, help: 'Restore the cluster in this file of `drill attach --save`' },
+  file: flag.argument(
+    'FILE|FOLDER',
+    'A backup, a folder (uses its newest backup), or - for a pipe',
+  ),
+  on: { ...onFile, help: 'Restore the cluster in this file from `drill attach --save`' },
   script: flag.switch('Print the steps as a shell script'),
-  'stage-only': flag.switch('Try the restore on each host without an outage, and remove it'),
+  'stage-only': flag.switch('Test the restore on each host, without stopping any member'),
   prepare: flag.text('FILE', 'Write a snapshot with a raised revision, for another restore tool'),
   output: flag.text('DIR', 'Write the report to a new folder in DIR', { otherwise: 'reports' }),
   ...momentFlags,
@@ -58,11 +61,11 @@ export const restoreFlags = {
       'Raise the revision by N for watchers; 0 keeps it',
       { otherwise: 'chosen by the plan' },
     ),
-    'mark-compacted': flag.switch('Cancel watches of old revisions, as every bump does'),
+    'mark-compacted': flag.switch('Cancel watches of old revisions; every bump does this'),
   }),
   'skip-hash-check': skipHashCheck,
   'old-cluster-stopped': flag.switch(
-    'Confirm that the old cluster is stopped, where drill cannot check it',
+    'Confirm that the old cluster is stopped, if drill cannot check',
   ),
   'operator-paused': operatorPaused,
   'new-addresses': flag.switch('Allow members that differ from those in the backup'),

@@ -7,7 +7,9 @@ import { exitCode } from '../../lib/errors.ts';
 import { ifStale, looksStale, restoreAgain } from '../../etcd/stale-entries.ts';
 import { listed } from '../../lib/listed.ts';
 import { amount, count, visible } from '../../lib/format.ts';
-import { accessFlags, on, readTargets } from '../access.ts';
+import { accessFlags } from '../access.ts';
+import { clusterNote, on, podFlags } from '../on/flags.ts';
+import { readTargets } from '../on/read-named.ts';
 import { program, say } from '../screen.ts';
 import { command } from '../command.ts';
 import { flag } from '../flag.ts';
@@ -23,12 +25,14 @@ export default command({
       help: 'Expect the revision to be raised by N',
       otherwise: 'found in the cluster',
     },
-    token: flag.text('TOKEN', 'Name the token of the plan, so that no snapshot is downloaded'),
+    token: flag.text('TOKEN', 'Give the token from the restore plan, to skip a snapshot download'),
     'skip-hash-check': skipHashCheck,
     'new-addresses': flag.switch('Allow one member where the backup lists several'),
     wait: { kind: 'duration', help: 'First wait this long for every member to start' },
+    ...podFlags,
     ...accessFlags,
   },
+  notes: [clusterNote],
   exitCodes: {
     0: 'The cluster serves what the backup contains',
     1: 'The cluster serves something else, or the backup does not match its manifest',

@@ -14,10 +14,15 @@ export default command({
   flags: {
     exercises: flag.arguments('EXERCISE', 'Exercises to verify; default: all'),
     output: flag.text('DIR', 'Write logs to DIR', { default: 'reports' }),
-    verbose: flag.switch('Show the terminal of every procedure'),
+    verbose: flag.switch('Show the commands and output of every attempt'),
   },
-  examples: { 'train verify lost-quorum': 'Type every solution and wrong fix of one exercise' },
-  exitCodes: { 0: 'Every solution repairs, and every wrong fix is rejected', 1: 'One does not' },
+  examples: {
+    'train verify lost-quorum': 'Try every solution and every wrong fix of one exercise',
+  },
+  exitCodes: {
+    0: 'Every solution passed, and every wrong fix was rejected',
+    1: 'A solution failed, or a wrong fix passed',
+  },
   run: async ({ exercises: named, output, verbose }) => {
     const interrupt = interruptSignal();
     const folder = writableFolder(output);

@@ -13,14 +13,17 @@ import type { TriedState } from '../../diagnosis/upgrade/rule.ts';
 import { confirmedV2Keys } from '../../diagnosis/upgrade/rules/v2-data.ts';
 import { exitCode } from '../../lib/errors.ts';
 import { readValue } from '../../lib/parameters.ts';
-import { visible } from '../../lib/format.ts';
-import { accessFlags, on, readPlaces, readTargets } from '../access.ts';
-import { command } from '../command.ts';
+import { sentenceCase, visible } from '../../lib/format.ts';
+import { accessFlags } from '../access.ts';
+import { command, json } from '../command.ts';
 import { loginOf } from '../diagnose/login.ts';
 import { flag } from '../flag.ts';
 import type { FlagTable, FlagValues } from '../flags.ts';
-import { say, warnings } from '../screen.ts';
-import { refusalText, resultCode, resultText } from './result-text.ts';
+import { clusterNote, on, podFlags } from '../on/flags.ts';
+import { readNamed } from '../on/read-named.ts';
+import { print, say, warnings } from '../screen.ts';
+import { resultJson, type UpgradeJson, withoutState } from './result-json.ts';
+import { refusalText, resultText } from './result-text.ts';
 import { tryMembers } from './try-members.ts';
 
 const flags = {
@@ -33,10 +36,12 @@ const flags = {
     help: 'Check the change to this version, or image tag such as 3.6.5-0',
   },
   'snapshots-written': flag.switch(
-    'Confirm that each member saved a snapshot of writes made under 3.6',
+    'Confirm that each member has written a snapshot since it ran 3.6',
   ),
-  'v2store-checked': flag.switch('Confirm that you took care of data of the v2 API'),
-  checked: flag.list('NAME', 'Confirm that you checked what drill could not; it prints NAME'),
+  'v2store-checked': flag.switch('Confirm that you have migrated or deleted the v2 data'),
+  checked: flag.list('NAME', 'Confirm a check that drill could not make, by the NAME it printed'),
+  json,
+  ...podFlags,
   ...accessFlags,
 } as const satisfies FlagTable;
 
@@ -45,9 +50,10 @@ export default command({
   examples: {
     'upgrade check --endpoints 10.0.0.1:2379 --to 3.6.16': 'Check the upgrade of a cluster',
     'upgrade check --on staging.yaml --to 3.7.4':
-      'Also try the settings of its members on that release',
+      'Also try the settings of the members with that release',
   },
   notes: [
+    clusterNote,
     'With `--on`, it starts the new release with the settings of each member, in a container without a network. That needs a running Docker on this machine, and pulls the image of the release.',
     'With three or more members, it counts heartbeats for 5 to 15 s to check that followers reach each other. While members run different minor versions, it may miss a lost connection, and says so.',
   ],
@@ -59,26 +65,47 @@ export default command({
   },
   run: async (read) => {
     const given = { ...read, to: releaseOf(read.to) };
-    if (majorOf(given.to) !== 3) {
-      process.stdout.write(
-        `Unknown whether it is safe to change to ${given.to}: this version of drill knows only etcd 3. Read etcd's upgrade guide.\n`,
-      );
-      return exitCode.inconclusive;
-    }
-    const state = await stateOf(given).catch(ifBroken);
-    if (state instanceof BrokenCluster) {
-      const { why, remedy } = state;
-      say(refusalText(given.to, [{ rule: 'unhealthy-member', why, first: `${remedy}.` }]));
-      return exitCode.violated;
-    }
-    for (const finding of preflightWarnings(state, given.to))
-      warnings.write(`drill: Warning: ${visible(findingText(finding, state.members))}\n`);
-    const refusals = preflight(state, given.to);
-    const checked = given.checked.flatMap((names) => names.split(','));
-    say(resultText(state, given.to, refusals, checked));
-    return resultCode(state, given.to, refusals, checked);
+    const { text, result } = await check(given);
+    if (given.json) print(JSON.stringify(result, null, 2));
+    else say(text);
+    return exitCodes[result.result];
   },
 });
+
+type Flags = FlagValues<typeof flags>;
+
+const exitCodes = {
+  safe: exitCode.held,
+  blocked: exitCode.violated,
+  unknown: exitCode.inconclusive,
+} as const;
+
+async function check(given: Flags): Promise<{ text: string; result: UpgradeJson }> {
+  const { to } = given;
+  if (majorOf(to) !== 3) {
+    const what = "this version of drill knows only etcd 3. Read etcd's upgrade guide";
+    return {
+      text: `Unknown whether it is safe to change to ${to}: ${what}.`,
+      result: { ...withoutState(to, 'unknown'), notes: [`${sentenceCase(what)}.`] },
+    };
+  }
+  const state = await stateOf(given).catch(ifBroken);
+  if (state instanceof BrokenCluster) {
+    const blockers = [{ rule: 'unhealthy-member', why: state.why, first: `${state.remedy}.` }];
+    return {
+      text: refusalText(to, blockers),
+      result: { ...withoutState(to, 'blocked'), blockers },
+    };
+  }
+  const risks = preflightWarnings(state, to).map((each) => findingText(each, state.members));
+  for (const risk of risks) warnings.write(`drill: Warning: ${visible(risk)}\n`);
+  const refusals = preflight(state, to);
+  const checked = given.checked.flatMap((names) => names.split(','));
+  return {
+    text: resultText(state, to, refusals, checked),
+    result: { ...resultJson(state, to, refusals, checked), warnings: risks },
+  };
+}
 
 /** Distributions append their build, as in `3.6.5-0` or `v3.6.5-k3s1`. A release candidate is not the release. */
 function releaseOf(tag: string): string {
@@ -86,22 +113,21 @@ function releaseOf(tag: string): string {
   return String(readValue(`--to ${tag}`, { kind: 'version' }, release));
 }
 
-async function stateOf(given: FlagValues<typeof flags>): Promise<TriedState> {
+async function stateOf(given: Flags): Promise<TriedState> {
   // They may be secret, so they stay out of the state.
   const settings = new Map<string, EtcdInvocation>();
-  const { state, voter, answering } = await readCluster(await readTargets(given, process.env), {
+  const named = await readNamed(given, process.env);
+  const { state, voter, answering } = await readCluster(named.targets, {
     listens: true,
     comparesValues: true,
-    machineOf: machinesIn(await readPlaces(given, process.env), (id, each) =>
-      settings.set(id, each),
-    ),
+    machineOf: machinesIn(named.places, (id, each) => settings.set(id, each)),
   });
   const v2Keys = await readV2Keys(answering);
   return {
     ...state,
     // They tell a cluster of Kubernetes, where advice differs.
     ...(voter && { prefixes: await readPrefixes(voter) }),
-    ...loginOf(given, process.env),
+    ...loginOf(named.flags, process.env, named.tls),
     ...(await readDowngrade(state, voter)),
     ...(await readUsers(state, voter)),
     trials: await tryMembers(settings, given.to, process.env),

@@ -1,7 +1,6 @@
 import lt from 'semver/functions/lt.js';
 import minorOf from 'semver/functions/minor.js';
 import { minorVersions } from '../../etcd/releases/minor-versions.ts';
-import type { Flaw } from '../../etcd/releases/known-flaws.ts';
 import { fixesOf, flawsOf, isKnownRelease } from '../../etcd/releases/releases.ts';
 import { type ExitCode, exitCode } from '../../lib/errors.ts';
 import { listed } from '../../lib/listed.ts';
@@ -19,15 +18,20 @@ export const resultText = (
 ): string =>
   [
     refusals.length > 0 ? refusalText(to, refusals) : verdict(facts, to, checked),
-    ...(facts.lacksRoot && refusals.some(({ first }) => first.includes('`etcdctl '))
-      ? [asRoot(facts)]
-      : []),
-    ...interruption(facts),
-    ...requiredFlag(facts, to),
-    ...lostSettings(facts, to),
+    ...notesOn(facts, to, refusals),
     ...uncheckedFacts(facts, to).map((each) => uncheckedText(each, checked)),
     ...flaws(facts, to),
   ].join('\n');
+
+/** What to know before the change. */
+export const notesOn = (facts: TriedState, to: string, refusals: readonly Refusal[]): string[] => [
+  ...(facts.lacksRoot && refusals.some(({ first }) => first.includes('`etcdctl '))
+    ? [asRoot(facts)]
+    : []),
+  ...interruption(facts),
+  ...requiredFlag(facts, to),
+  ...lostSettings(facts, to),
+];
 
 function uncheckedText({ name, what, isUsual }: Unchecked, checked: readonly string[]): string {
   if (isUsual) return `Not checked: ${what}.`;
@@ -71,18 +75,21 @@ function lostSettings(state: TriedState, to: string): string[] {
       ];
 }
 
-/** What is known to be wrong with the new version, if it concerns this cluster. */
 function flaws(facts: TriedState, to: string): string[] {
-  const found = isKnownRelease(to) ? flawsOf(to, facts) : [];
-  if (found.length === 0) return [];
-  const line = ({ id, what, source, only }: Flaw): string => {
-    const fixed = fixesOf(id).find((release) => lt(to, release));
-    const since = fixed === undefined ? 'open' : `fixed in ${fixed}`;
-    const isUnsure = only === 'auth' && facts.hasAuth !== true;
-    return `  ${what}${isUnsure ? ', if authentication is on' : ''}; ${since}: ${source}`;
-  };
-  return [`Known flaws: etcd ${to}`, ...found.map(line)];
+  const lines = knownFlaws(facts, to).map(
+    ({ what, fixedIn, source }) =>
+      `  ${what}; ${fixedIn === undefined ? 'open' : `fixed in ${fixedIn}`}: ${source}`,
+  );
+  return lines.length === 0 ? [] : [`Known flaws: etcd ${to}`, ...lines];
 }
+
+/** What is known to be wrong with the new version, if it concerns this cluster. */
+export const knownFlaws = (facts: TriedState, to: string) =>
+  (isKnownRelease(to) ? flawsOf(to, facts) : []).map(({ id, what, source, only }) => ({
+    what: only === 'auth' && facts.hasAuth !== true ? `${what}, if authentication is on` : what,
+    fixedIn: fixesOf(id).find((release) => lt(to, release)),
+    source,
+  }));
 
 export function resultCode(
   facts: TriedState,

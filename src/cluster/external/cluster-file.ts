@@ -1,5 +1,4 @@
 import { dirname, resolve } from 'node:path';
-import { parse } from 'yaml';
 import { z } from 'zod';
 import { fromHome } from '../../docker/home-folder.ts';
 import type { Access, EtcdTarget } from '../../etcd/client.ts';
@@ -8,8 +7,8 @@ import { endpointOf, endpointPattern } from '../../etcd/endpoint.ts';
 import { requireUsableTls } from '../../etcd/require-usable-tls.ts';
 import { quoted } from '../../lib/advice.ts';
 import { DrillError, explained } from '../../lib/errors.ts';
-import { readBytes, readText } from '../../lib/read-text.ts';
-import { describeIssue } from '../../lib/schema-issue.ts';
+import { readBytes } from '../../lib/read-text.ts';
+import { type Fields, readYaml } from '../../lib/read-yaml.ts';
 import type { MemberLocation } from './identify-members.ts';
 import { targetsOfPods } from './pods/pod-target.ts';
 import { hostPattern, openHostShell } from './ssh.ts';
@@ -61,7 +60,7 @@ export const clusterFile = z.strictObject({
   tls: z
     .strictObject({
       host: host.optional().describe('The host that holds the files; default: this machine'),
-      ca: file.optional().describe('The authority that signed the certificates of the members'),
+      ca: file.optional().describe('The CA that signed the certificates of the members'),
       cert: file.optional().describe('The client certificate'),
       key: file.optional().describe('Its private key'),
     })
@@ -137,7 +136,11 @@ export async function placesOfPods(
 }
 
 /** If the host with the certificates is down, as in an outage, others usually have theirs at the same paths. */
-const readTlsOfAny = (tls: Files, members: ClusterFile['members'], from: string): Promise<Tls> =>
+export const readTlsOfAny = (
+  tls: Files,
+  members: ClusterFile['members'],
+  from?: string,
+): Promise<Tls> =>
   readTls(tls, from).catch(async (error: unknown) => {
     for (const { host: other } of tls.host === undefined ? [] : members) {
       if (other === undefined || other === tls.host) continue;
@@ -151,38 +154,23 @@ const howToWrite = '`drill attach --save` writes such files; see `drill attach -
 
 /** The content of a cluster file, without reading the files that it names. */
 export function parseClusterFile(path: string): ClusterFile {
-  const text = explained(
-    () => readText(path),
-    (reason) => `Cannot read ${path}: ${reason}. ${howToWrite}`,
+  const format = { schema: clusterFile, root: 'cluster', fieldsAt, hint: howToWrite };
+  const { content, placeOf } = readYaml(path, format);
+  const inPods = content.kubernetes !== undefined;
+  const unfit = content.members.findIndex(({ pod, ...other }) =>
+    inPods ? Object.keys(other).length > 0 : pod !== undefined,
   );
-  const input: unknown = explained(
-    () => parse(text),
-    (reason) => `${path} is not YAML: ${reason}`,
+  if (unfit < 0) return content;
+  throw new DrillError(
+    `${placeOf(['members', unfit])}: with the field \`kubernetes\`, every member has only a \`pod\`, and without it none has. ${howToWrite}`,
   );
-  if (input === null) throw new DrillError(`${path} is empty. ${howToWrite}`);
-  const parsed = clusterFile.safeParse(input);
-  if (parsed.success) return requireOneKind(parsed.data, path);
-  const { issues } = parsed.error;
-  // A misspelt field is also a missing one.
-  const issue = issues.find(({ code }) => code === 'unrecognized_keys') ?? issues[0];
-  if (!issue) throw parsed.error;
-  const fieldsAt = (at: readonly PropertyKey[]): string[] => {
-    const { members, tls } = clusterFile.shape;
-    if (at[0] === 'members') return Object.keys(members.element.shape);
-    if (at[0] === 'kubernetes') return Object.keys(kubernetes.shape);
-    return Object.keys(at[0] === 'tls' ? tls.unwrap().shape : clusterFile.shape);
-  };
-  throw new DrillError(`${path}: ${describeIssue(issue, 'cluster', fieldsAt, input)}.`);
 }
 
-function requireOneKind(content: ClusterFile, path: string): ClusterFile {
-  const inPods = content.kubernetes !== undefined;
-  const isFit = ({ pod, ...other }: ClusterFile['members'][number]): boolean =>
-    inPods ? Object.keys(other).length === 0 : pod === undefined;
-  if (content.members.every(isFit)) return content;
-  throw new DrillError(
-    `${path}: with the field \`kubernetes\`, every member has only a \`pod\`, and without it none has. ${howToWrite}`,
-  );
+function fieldsAt([first]: Fields): string[] {
+  const { members, tls } = clusterFile.shape;
+  if (first === 'members') return Object.keys(members.element.shape);
+  if (first === 'kubernetes') return Object.keys(kubernetes.shape);
+  return Object.keys(first === 'tls' ? tls.unwrap().shape : clusterFile.shape);
 }
 
 type Files = NonNullable<ClusterFile['tls']>;

@@ -9,7 +9,7 @@ import { docker } from '../../docker/docker-errors.ts';
 import { openLog } from '../../docker/read-log.ts';
 import { quoted } from '../../lib/advice.ts';
 import { DrillError, explained, ifForUser } from '../../lib/errors.ts';
-import { type ClusterFile, parseClusterFile } from './cluster-file.ts';
+import type { ClusterFile } from './cluster-file.ts';
 import { describeMember, NotInstalled } from './describe/describe-member.ts';
 import { containerOf } from './host-service.ts';
 import { printPodLogs } from './pod-log.ts';
@@ -28,11 +28,10 @@ const withinMs = 600_000;
  * nor a login there. A journal is fetched from `sinceMs` on, and the logs of containers as a whole.
  */
 export async function fetchLogs(
-  clusterFile: string,
+  { members, kubernetes }: ClusterFile,
   sinceMs: number,
   makeFolder: () => string,
 ): Promise<{ readonly files: readonly string[]; readonly failures: readonly string[] }> {
-  const { members, kubernetes } = parseClusterFile(clusterFile);
   const folder = makeFolder();
   const names = members.map(
     ({ pod, host, container, endpoint }) => pod ?? host ?? container ?? endpoint ?? '',

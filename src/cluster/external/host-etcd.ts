@@ -199,7 +199,7 @@ export function chooseEtcd(
   throw new DrillError(
     only === undefined
       ? `${host} runs no etcd \`${which}\`, only ${list.join(', ')}.`
-      : `${host} runs ${found.length} etcds: choose one with \`--hosts\`, by its client port or unit: ${list.join(', ')}.`,
+      : `${host} runs ${found.length} etcds: choose one by adding its client port or unit to the host: ${list.join(', ')}.`,
   );
 }
 

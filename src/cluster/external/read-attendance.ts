@@ -1,5 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { isDown, type Outage } from '../../diagnosis/down/explain-down.ts';
+import type { RepairFile } from '../../diagnosis/down/repair-commands.ts';
 import type { SilentMachine, SilentMember } from '../../diagnosis/state/silent-member.ts';
 import { openAdmin } from '../../etcd/admin.ts';
 import type { MemberInfo } from '../../etcd/admin-answers.ts';
@@ -64,14 +65,18 @@ export const showsOutage = ({ answers, alone, silent }: Attendance): boolean =>
 export const waitsForQuorum = (attendance: Attendance): boolean =>
   attendance.answers.length > 0 && attendance.silent.length > 0 && !hasQuorum(attendance);
 
-/** The outage of a cluster file with this many members. */
-export const outageOf = (attendance: Attendance, clusterFile: string, size: number): Outage => ({
-  clusterFile,
-  size,
+/** The outage of a cluster of which this many members were named. Those that answer may list more. */
+export const outageOf = (attendance: Attendance, file: RepairFile, named: number): Outage => ({
+  ...file,
+  size: Math.max(named, listedIn(attendance).filter(({ isLearner }) => !isLearner).length),
   silent: attendance.silent,
   alone: attendance.alone.flatMap(({ listed }) => listed),
   hasQuorum: hasQuorum(attendance),
 });
+
+/** The member list, if any member tells it. */
+export const listedIn = ({ answers }: Attendance): readonly MemberInfo[] =>
+  answers.find(({ listed }) => listed.length > 0)?.listed ?? [];
 
 /** A voter names its leader for some election timeouts after the quorum is gone, and a learner for ever. */
 function hasQuorum({ answers, silent }: Attendance): boolean {

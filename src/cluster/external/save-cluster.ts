@@ -13,18 +13,31 @@ import type { Found } from './find/found.ts';
 type Files = NonNullable<ClusterFile['tls']>;
 
 /** Writes a cluster file, whole or not at all. It replaces only a file of the same cluster. */
-export async function saveCluster(
-  path: string,
-  { places: members, tls, user: named }: Found,
-): Promise<void> {
+export async function saveCluster(path: string, found: Found): Promise<void> {
   const exists = existsSync(path);
-  if (exists && statSync(path).size > 0 && !namesOneOf(members, path))
+  if (exists && statSync(path).size > 0 && !namesOneOf(found.places, path))
     throw new DrillError(
       `${path} exists, and is not a file of this cluster. Remove it, or choose another name for \`--save\`.`,
     );
+  const file = clusterFileOf(found, path);
+  const write = async (): Promise<void> => {
+    makeFolder(dirname(path));
+    await writeWhole(exists ? realpathSync(path) : path, stringify(file));
+  };
+  await explained(
+    write,
+    (reason) => `Cannot write ${path}: ${reason}. Choose another file with \`--save\`.`,
+  );
+}
+
+/** What a cluster file at `path` would contain. */
+export function clusterFileOf(
+  { places: members, tls, user: named }: Found,
+  path: string,
+): ClusterFile {
   const [first] = members;
   const user = first?.pod ? named : first?.target.credentials?.user;
-  const file: ClusterFile = {
+  return {
     ...(first?.pod && { kubernetes: namespaceOf(first.pod) }),
     members: members.map(({ target, container, host, pod, isMoving }) => ({
       ...(pod && { pod: pod.name }),
@@ -41,14 +54,6 @@ export async function saveCluster(
     ...(tls && { tls: withPaths(tls, (each) => relative(dirname(resolve(path)), resolve(each))) }),
     ...(user !== undefined && { user }),
   };
-  const write = async (): Promise<void> => {
-    makeFolder(dirname(path));
-    await writeWhole(exists ? realpathSync(path) : path, stringify(file));
-  };
-  await explained(
-    write,
-    (reason) => `Cannot write ${path}: ${reason}. Choose another file with \`--save\`.`,
-  );
 }
 
 const namespaceOf = ({

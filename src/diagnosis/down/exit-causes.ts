@@ -15,6 +15,17 @@ const lostData: ExitCause = {
     'It has lost its data, or a part of it, and cannot come back under its old id. If its disk is only not mounted, mount that and start it instead',
 };
 
+const sigkill = 137;
+
+/** Only Docker and Kubernetes say whether the kernel did it, and only for a limit of the container. */
+const killed: ExitCause = {
+  code: 'stopped',
+  meaning:
+    'That code means SIGKILL: the kernel ran out of memory, a stop or a liveness probe timed out, or somebody killed it',
+  repair:
+    'Look for "Out of memory" in `journalctl -k` on its host. If it is there, free or add memory first. Then start the member',
+};
+
 /** By what etcd logs before it exits. The first that fits counts: a full disk also makes it fail to open its files. */
 export const loggedCauses: readonly (ExitCause & { readonly logs: RegExp })[] = [
   {
@@ -101,6 +112,7 @@ export function causeOf({ hasData }: SilentMachine, exit: Exit): ExitCause {
       meaning: 'drill does not know this error',
       repair: 'Read its log, remove the cause, and start it',
     };
+  if (exit.code === sigkill) return killed;
   return {
     code: 'stopped',
     meaning: 'Its log names no error, so it was probably stopped or killed',

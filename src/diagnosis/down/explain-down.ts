@@ -1,16 +1,20 @@
 import { quorum } from '../../facts/quorum.ts';
-import { quoted } from '../../lib/advice.ts';
 import { nameList } from '../../lib/listed.ts';
 import type { Problem } from '../rule.ts';
 import type { Exit, SilentMember } from '../state/silent-member.ts';
 import { causeOf } from './exit-causes.ts';
+import {
+  type RepairFile,
+  repairCommands,
+  replaceCommands,
+  rescueCommands,
+} from './repair-commands.ts';
 
 type Named = Pick<SilentMember, 'name'>;
 
-/** A cluster in a cluster file, some of whose members do not answer. */
-export interface Outage {
-  readonly clusterFile: string;
-  /** How many members the file has. */
+/** A cluster on known hosts, containers or pods, some of whose members do not answer. */
+export interface Outage extends RepairFile {
+  /** How many members it has. */
   readonly size: number;
   readonly silent: readonly SilentMember[];
   /** They answer as a cluster of their own. */
@@ -24,10 +28,10 @@ export const isDown = ({ machine }: SilentMember): boolean =>
 
 /** A problem for each member that does not answer, and one for the cluster if it has no quorum. */
 export function explainOutage(outage: Outage): Problem[] {
-  const { clusterFile, silent, alone, hasQuorum } = outage;
+  const { silent, alone, hasQuorum } = outage;
   const replace = ({ name }: Named): Advice =>
     hasQuorum
-      ? { remedy: 'Replace it', commands: [replaceCommand(name, clusterFile)] }
+      ? { remedy: 'Replace it', commands: replaceCommands(name, outage) }
       : { remedy: 'It cannot be replaced without a quorum' };
   const members = [
     ...alone.map((member) => explainAlone(member, replace(member))),
@@ -35,15 +39,6 @@ export function explainOutage(outage: Outage): Problem[] {
   ];
   return hasQuorum ? members : [...members, lostQuorum(outage)];
 }
-
-export const replaceCommand = (name: string, clusterFile: string): string =>
-  `drill replace ${quoted(name)} --on ${quoted(clusterFile)}`;
-
-/** Saves what the members have, and restores the cluster from that. */
-export const rescueCommands = (clusterFile: string): string[] => [
-  `drill rescue --on ${quoted(clusterFile)} --to backups`,
-  `drill restore backups --on ${quoted(clusterFile)}`,
-];
 
 type Advice = Pick<Problem, 'remedy' | 'commands'>;
 
@@ -98,11 +93,12 @@ function endOf({ code, line }: Exit): string {
 }
 
 /** Members that may have usable data count, so that nobody restores a cluster that only needs a start. */
-function lostQuorum({ clusterFile, size, silent, alone }: Outage): Problem {
+function lostQuorum(outage: Outage): Problem {
+  const { size, silent, alone } = outage;
   const needed = quorum(size);
   const lost = [...alone, ...silent.filter(hasLostData)];
   const down = silent.filter((member) => isDown(member) && !hasLostData(member));
-  const rescue = rescueCommands(clusterFile);
+  const rescue = rescueCommands(outage);
   const failure = { severity: 'failure' } as const;
   const why = `the cluster has no quorum, which needs ${needed} of its ${size} members`;
   if (size - lost.length - down.length >= needed)
@@ -129,7 +125,7 @@ function lostQuorum({ clusterFile, size, silent, alone }: Outage): Problem {
     remedy: hasAnyData
       ? 'Restart no member. Save the data that is left, and restore the cluster from that'
       : 'Restore the cluster from the newest backup in your folder of backups',
-    commands: hasAnyData ? rescue : rescue.slice(1),
+    commands: hasAnyData ? rescue : repairCommands(outage, ['restore', 'backups']),
   };
 }
 

@@ -1,4 +1,5 @@
-import { drillCommand, takingCommands } from '../commands.ts';
+import { drillCommand, repairFileOf, takingCommands } from '../commands.ts';
+import { repairCommands } from '../down/repair-commands.ts';
 import { hasOtherData, mostAgreeing } from '../most-agreeing.ts';
 import { defineRule, type Problem } from '../rule.ts';
 import { hasSetting, settingOf } from '../settings.ts';
@@ -14,7 +15,8 @@ export const backup = defineRule({
   judge(state) {
     const backups = state.backups.value;
     const { newestAt, revision = 0, isUnread } = backups;
-    if (revision > state.revision) return { problems: [behindBackup(state, revision)] };
+    if (revision > state.revision)
+      return { problems: [behindBackup(state, revision, backups.folder)] };
     const what = 'whether the newest backup is intact, because this user may not read it';
     return {
       problems: [...(isRecent(newestAt, state) ? [] : [missing(state, backups)]), ...v2Keys(state)],
@@ -27,13 +29,17 @@ export const backup = defineRule({
 export const isRecent = (at: string | undefined, { takenAt }: ClusterState): boolean =>
   Date.parse(takenAt) - Date.parse(at ?? '') < dayMs;
 
-const behindBackup = ({ revision }: ClusterState, backedUp: number): Problem => ({
-  code: 'behind-backup',
-  severity: 'failure',
-  why: `this cluster is at revision ${revision}, its backup at ${backedUp}: it has lost data, or was set up anew with the same flags`,
-  remedy:
-    'Keep that backup. `drill restore` brings its data back. If the cluster is meant to start again, move the old backups to another folder',
-});
+function behindBackup(state: ClusterState, backedUp: number, folder = 'backups'): Problem {
+  const file = repairFileOf(state);
+  return {
+    code: 'behind-backup',
+    severity: 'failure',
+    why: `this cluster is at revision ${state.revision}, its backup at ${backedUp}: it has lost data, or was set up anew with the same flags`,
+    remedy:
+      'Keep that backup. If the cluster is meant to start again, move the old backups to another folder. Otherwise `drill restore` brings the data back',
+    ...(file && { commands: repairCommands(file, ['restore', folder]) }),
+  };
+}
 
 function missing(state: ClusterState, { newestAt, folder }: Backups): Problem {
   // The cluster file may lead to a member with wrong data.

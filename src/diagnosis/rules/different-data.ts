@@ -1,7 +1,8 @@
 import { listed, nameList } from '../../lib/listed.ts';
 import { authChange } from '../../etcd/compare-unhashed.ts';
 import { whyNotToHash } from '../compare-data.ts';
-import { rescueCommands } from '../down/explain-down.ts';
+import { repairAdvice, repairFileOf } from '../commands.ts';
+import { rescueCommands } from '../down/repair-commands.ts';
 import { answering, hasAlarm, healthy, isVoter, silent } from '../members.ts';
 import { agreementIn, differ, differs } from '../most-agreeing.ts';
 import { replacements, saveEach } from '../replacement.ts';
@@ -19,7 +20,7 @@ export const differentData = defineRule({
     const differing = members.filter(differs);
     const lacksUsers = members.some(({ data }) => data.value?.lacks !== undefined);
     if (state.withoutAuth && (differing.length === 0 || lacksUsers))
-      return { problems: [differentAuth(state.withoutAuth)] };
+      return { problems: [differentAuth(state, state.withoutAuth)] };
     if (differing.length > 0) return { problems: [problemOf(state, differing)] };
     const hiding = members.filter(({ data }) => data.value?.hidesUsersOrLeases);
     const why = state.lacksRoot ? ', which need the role root' : '';
@@ -47,13 +48,12 @@ function uncomparedValues(state: ClusterState): Gap[] {
 }
 
 /** Users and roles are in no revision and no hash of the keys. */
-const differentAuth = (names: readonly string[]): Problem => ({
+const differentAuth = (state: ClusterState, names: readonly string[]): Problem => ({
   code: 'different-auth',
   severity: 'failure',
   member: names[0],
   why: `the members have different data: authentication is off on ${listed(names)}, so clients need no login there, but it is on for other members`,
-  remedy:
-    'Perhaps each was restored from a different backup. Replace the members that are wrong while a right one leads, or stop all members, and restore all of them from one file with `drill restore`',
+  remedy: `Perhaps each was restored from a different backup. Replace the members that are wrong while a right one leads, or stop all members, and restore all of them from one file with ${repairAdvice(state, ['restore', 'FILE'])}`,
 });
 
 const afterAuthChange =
@@ -62,12 +62,13 @@ const afterAuthChange =
 function problemOf(state: ClusterState, differing: readonly MemberState[]): Problem {
   const failure = { severity: 'failure', why: evidenceOf(differing) } as const;
   const { kind, majority: most, odd: wrong } = agreementIn(state);
-  if (kind === 'tie' && state.clusterFile !== undefined)
+  const file = repairFileOf(state);
+  if (kind === 'tie' && file)
     return {
       ...failure,
       code: 'no-majority',
       remedy: `No majority tells which is right, so replace no member. ${saveOrWait(state)} the data with \`rescue\`, which checks it against the logs, and restore all members from that`,
-      commands: rescueCommands(state.clusterFile),
+      commands: rescueCommands(file),
     };
   if (kind === 'tie')
     return {

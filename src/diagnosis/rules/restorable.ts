@@ -1,17 +1,23 @@
 import { listed } from '../../lib/listed.ts';
+import { repairAdvice } from '../commands.ts';
 import { defineRule, type Gap, type Problem } from '../rule.ts';
-import type { RepairChecks } from '../state/repairs.ts';
+import { needsShell, type RepairChecks } from '../state/repairs.ts';
 
 /** The cluster works today, so every finding is a risk. */
 export const restorable = defineRule({
   name: 'restorable',
   summary: 'Nothing stands in the way of `restore` and `replace`',
   needs: ['repairs'],
-  judge: ({ repairs, lacksRoot }) => ({
-    problems: [...(lacksRoot ? [withoutRoot] : []), ...obstaclesIn(repairs.value)],
-    gaps: uncheckedIn(repairs.value),
-    passed: 'the checks of the repairs pass; `drill restore --stage-only` also tries the disks',
-  }),
+  judge(state) {
+    const { repairs, lacksRoot, backups } = state;
+    const folder = backups.value?.folder ?? 'backups';
+    const stage = repairAdvice(state, ['restore', folder, '--stage-only']);
+    return {
+      problems: [...(lacksRoot ? [withoutRoot] : []), ...obstaclesIn(repairs.value)],
+      gaps: uncheckedIn(repairs.value, stage),
+      passed: `the checks of the repairs pass; to try the disks, too, run ${stage}`,
+    };
+  },
 });
 
 const withoutRoot: Problem = {
@@ -41,10 +47,14 @@ export function obstaclesIn(checks: readonly RepairChecks[]): Problem[] {
   });
 }
 
-export function uncheckedIn(checks: readonly RepairChecks[]): Gap[] {
+/** `stage`: the command that stages a backup. */
+export function uncheckedIn(
+  checks: readonly RepairChecks[],
+  stage = '`drill restore --stage-only`',
+): Gap[] {
   const all = checks.flatMap(({ member, unchecked }) => unchecked.map((why) => ({ member, why })));
   return [...Map.groupBy(all, ({ why }) => why)].map(([why, same]) => ({
     code: 'repairs',
-    what: `repairs of ${listed(same.map(({ member }) => member))} (${why})`,
+    what: `repairs of ${listed(same.map(({ member }) => member))} (${why === needsShell ? `${why}; to check them, run ${stage}` : why})`,
   }));
 }

@@ -1,7 +1,8 @@
 import { startAdded } from '../../etcd/start-added.ts';
 import { etcdctl } from '../commands.ts';
 import { distributionOf } from '../distribution.ts';
-import { explainDown, replaceCommand } from '../down/explain-down.ts';
+import { explainDown } from '../down/explain-down.ts';
+import { replaceCommands } from '../down/repair-commands.ts';
 import { answering } from '../members.ts';
 import { fileForReplace } from '../replacement.ts';
 import { defineRule, type Problem } from '../rule.ts';
@@ -31,8 +32,8 @@ function removed(state: ClusterState, address: string): Problem {
       severity: 'warning',
       member: name,
       why: `${name} is not in the member list. ${explainDown(silent, { remedy: '' }).why}`,
-      remedy: `If it was removed for good, also remove it from ${file} and from all clients. Otherwise add it again, which keeps its old data aside`,
-      commands: [replaceCommand(name, file)],
+      remedy: `If it was removed for good, also remove it from ${file.saveCommands ? '`--on`' : file.clusterFile} and from all clients. Otherwise add it again, which keeps its old data aside`,
+      commands: replaceCommands(name, file),
     };
   }
   const distribution = distributionOf(state);

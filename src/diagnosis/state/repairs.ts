@@ -33,3 +33,6 @@ export const repairChecks = z.object({
 
 export type RepairChecks = z.infer<typeof repairChecks>;
 export type Obstacle = RepairChecks['obstacles'][number];
+
+/** The reason in `unchecked` for what only a staged restore can check. */
+export const needsShell = 'space and folders need a shell beside the running etcd';

@@ -1,3 +1,4 @@
+import { inTurn } from '../../diagnosis/down/repair-commands.ts';
 import type { Facts } from '../facts.ts';
 import type { Finding } from '../finding.ts';
 import { bursts } from '../span-index.ts';
@@ -13,6 +14,9 @@ export const damages: ReadonlyMap<string | undefined, string> = new Map([
 
 export const damagedData = (facts: Facts): Finding[] => [...exits(facts), ...alarms(facts)];
 
+export const rebuildWith = (commands: readonly string[]): string =>
+  `Starting it again does not help. Check its disk, and rebuild it with ${inTurn(commands)}`;
+
 const exits = ({ ends }: Facts): Finding[] =>
   ends
     .filter(({ reason }) => damages.has(reason))
@@ -21,8 +25,7 @@ const exits = ({ ends }: Facts): Finding[] =>
         cause: 'damaged-data',
         what: `exited because ${damages.get(end.reason)}`,
         why: 'Its fatal error says so',
-        remedy:
-          'Starting it again does not help. Check its disk, and rebuild it with `drill replace`',
+        remedy: rebuildWith(['drill replace']),
       }),
     );
 

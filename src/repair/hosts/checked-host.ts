@@ -8,6 +8,7 @@ import type {
 import type { MemberLocation } from '../../cluster/external/identify-members.ts';
 import { execWords, withoutToolbox } from '../../cluster/external/pods/ephemeral.ts';
 import { findToolbox } from '../../cluster/external/sidecar-engine.ts';
+import { needsShell } from '../../diagnosis/state/repairs.ts';
 import { connectEngine } from '../../docker/connect-engine.ts';
 import { quoted } from '../../lib/advice.ts';
 import { DrillError, ifForUser } from '../../lib/errors.ts';
@@ -125,15 +126,12 @@ function shellOfImage(member: MemberDescription, exec: readonly [string, ...stri
   return {
     ...shell,
     async run({ script, ...rest }) {
-      await (probe ??= runCommand(isFit).catch(orNotChecked(withoutShell)));
+      await (probe ??= runCommand(isFit).catch(orNotChecked(needsShell)));
       // A repair has the `flock` of the toolbox.
       return shell.run({ ...rest, script: `flock() { :; }\n${script}` });
     },
   };
 }
-
-const withoutShell =
-  'space and folders need a shell beside the running etcd; `drill restore --stage-only` checks them';
 
 /** Only if etcd itself can be run this way does a failure show that a tool is missing. */
 const whileEtcdAnswers =

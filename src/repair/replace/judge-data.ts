@@ -49,7 +49,7 @@ export async function judgeData(question: Question): Promise<DataJudgement> {
   const stranded =
     unseen !== undefined && mayLackData(standing, disks)
       ? [perhapsStranded(name, unseen)]
-      : explainStranded(disks, clusterFile);
+      : explainStranded(disks, { clusterFile });
   const uncompared =
     unseen && `the data of ${name} was not compared with that of the other members: ${unseen}`;
   const remarks = remarksOn(question, status, disks[0]);

@@ -43,6 +43,11 @@ test('reads endpoints as every command does', async () => {
   ]);
 });
 
+test('keys that begin with `x-` hold anchors', async () => {
+  const text = 'x-host: &host { host: etcd-1 }\nmembers: [{ <<: *host, endpoint: a:2379 }]';
+  expect(await read(text)).toMatchObject([{ host: 'etcd-1', target: { address: 'a:2379' } }]);
+});
+
 test.for([
   [
     'members: [{ endpont: https://10.0.0.1:2379 }]',
@@ -62,7 +67,13 @@ test.for([
     /cluster\.members\.0 is .*: expected an `endpoint`, a `container` or a `pod`\.$/,
   ],
   ['# nothing', /staging\.yaml is empty/],
-  ['members: [', /is not YAML/],
+  ['user: a\nmembers: [', /staging\.yaml:2:\d+: /],
+  [
+    'members:\n  - container: a\n  - endpoint: b',
+    /staging\.yaml:3:15: cluster\.members\.1\.endpoint/,
+  ],
+  ['members:\n  - container: a\n  - pod: b', /staging\.yaml:3:5: with the field `kubernetes`/],
+  ['members: [{ container: a }]\ny-host: a', /staging\.yaml:2:1: cluster has no field `y-host`/],
   [
     'members: [{ endpoint: http://10.0.0.1:2379 }]\nuser: drill',
     /names the user drill: set DRILL_PASSWORD/,

@@ -178,7 +178,7 @@ test('tells several etcds of a host apart', () => {
   expect(chooseEtcd(both, 'h', '12379')).toBe(second);
   expect(chooseEtcd(both, 'h', 'etcd-a')).toBe(first);
   expect(() => chooseEtcd(both, 'h', undefined)).toThrow(
-    'h runs 2 etcds: choose one with `--hosts`, by its client port or unit: h/02379 (etcd-a.service), h/12379 (etcd-b.service).',
+    'h runs 2 etcds: choose one by adding its client port or unit to the host: h/02379 (etcd-a.service), h/12379 (etcd-b.service).',
   );
   expect(() => chooseEtcd(both, 'h', '2379')).toThrow('h runs no etcd `2379`, only h/02379');
   const info = { id: '1', clientUrls: [], isLearner: false };

@@ -3,6 +3,7 @@ import { basename, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
+import { parseClusterFile } from '../../../src/cluster/external/cluster-file.ts';
 import { fetchLogs } from '../../../src/cluster/external/fetch-logs.ts';
 import { printPodLogs } from '../../../src/cluster/external/pod-log.ts';
 import { startFakePods } from '../../fixtures/fake-pods.ts';
@@ -16,7 +17,7 @@ test('saves the log of each pod, and that of its earlier container', async () =>
     JSON.stringify({ kubernetes, members: [{ pod: 'etcd-0' }, { pod: 'etcd-1' }] }),
     'prod.yaml',
   );
-  const { files, failures } = await fetchLogs(file, 0, () => pods.folder);
+  const { files, failures } = await fetchLogs(parseClusterFile(file), 0, () => pods.folder);
   expect(failures).toEqual([]);
   expect(files.map((path) => basename(path))).toEqual([
     'etcd-0.previous.log',
@@ -37,7 +38,7 @@ test('says what a member lacks that has only an endpoint', async () => {
     JSON.stringify({ members: [{ endpoint: '127.0.0.1:21599' }] }),
     'prod.yaml',
   );
-  expect(await fetchLogs(file, 0, () => folder.path)).toEqual({
+  expect(await fetchLogs(parseClusterFile(file), 0, () => folder.path)).toEqual({
     files: [],
     failures: [expect.stringContaining('Add its `host` or `container`')],
   });

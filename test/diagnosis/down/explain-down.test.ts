@@ -148,3 +148,11 @@ test('`diagnose` recommends `replace` for a member that was removed', () => {
   const changes = { clusterFile: 'c.yaml', strangers: ['m4:2379'], silentMembers: [stopped('m4')] };
   expect(findingOf('stranger', changes)?.commands).toEqual(['drill replace m4 --on c.yaml']);
 });
+
+test('exit code 137 has a meaning and a next step', () => {
+  const remedyOf = (code: number) => explain(true, silent('m3', { code }))[0]?.remedy;
+  expect(remedyOf(137)).toMatch(
+    /^That code means SIGKILL: .* `journalctl -k` .* start the member$/,
+  );
+  expect(remedyOf(0)).not.toContain('SIGKILL');
+});

@@ -33,7 +33,7 @@ export type Doubt =
       readonly revision: number;
     };
 
-const clauses: Readonly<Record<Doubt['code'], string>> = {
+export const clauses: Readonly<Record<Doubt['code'], string>> = {
   'no-log': 'no member had a usable log',
   forced: '`--force-new-cluster` had dropped entries',
   'unknown-voters': 'the voters were unknown',

@@ -74,7 +74,7 @@ export function chooseMember(
       ? 'Move each copy of a manifest out of its folder, because the kubelet runs copies, too'
       : 'Turn off a unit that is not in use with `systemctl mask --now UNIT`';
   throw new DrillError(
-    `drill cannot tell which etcd on ${host} is the member: ${list.join(', ')}. ${turnOff}, or name the member's client port or unit, as in \`--hosts ${host}/2379\`.`,
+    `drill cannot tell which etcd on ${host} is the member: ${list.join(', ')}. ${turnOff}, or name the member's client port or unit, as in \`ssh:${host}/2379\`.`,
   );
 }
 

@@ -1,4 +1,4 @@
-import { readTls } from '../cluster-file.ts';
+import { readTlsOfAny } from '../cluster-file.ts';
 import { chooseMember, describeHostMembers } from '../describe/describe-member.ts';
 import { chooseEtcd, clientFilesOf, clientUrlsOf, findHostEtcds } from '../host-etcd.ts';
 import type { HostEtcd } from '../host-process.ts';
@@ -6,6 +6,7 @@ import type { MemberLocation } from '../identify-members.ts';
 import { addressOfHost, hostPattern, openHostShell } from '../ssh.ts';
 import type { Session } from '../../session.ts';
 import type { EtcdTarget } from '../../../etcd/client.ts';
+import type { Tls } from '../../../etcd/connection.ts';
 import { askStatus, isAnswer, isSilence } from '../../../etcd/locate-member.ts';
 import { withFlags } from '../../../etcd/settings.ts';
 import { DrillError, ifForUser, messageOf } from '../../../lib/errors.ts';
@@ -23,29 +24,36 @@ export async function findOnHosts(hosts: readonly string[], given: GivenAccess):
   const read = await Promise.all(hosts.map(readHost));
   const first = read.find((each) => 'urls' in each);
   if (first === undefined)
-    throw read.find((each) => 'error' in each)?.error ?? new DrillError('`--hosts` names no host.');
+    throw read.find((each) => 'error' in each)?.error ?? new DrillError('No host is named.');
   const found = await Promise.all(
     read.map(async (each) => ('urls' in each ? each : like(first, each))),
   );
   const isSecured = found.some(({ urls }) => urls.some((url) => url.startsWith('https:')));
   const own = given.files;
   const tls = own ?? (isSecured ? { host: first.host, ...first.files } : undefined);
-  const access = tls && !own ? await readTls(tls) : undefined;
+  const access = tls && !own ? await readTlsOfAny(tls, found) : undefined;
   const places = await Promise.all(
     found.map(async ({ host, urls }): Promise<MemberLocation> => {
-      const targets = urls
-        .flatMap(given.targetsAt)
-        .map((target) => ({ ...target, ...(access && target.tls && { tls: access }) }));
+      const targets = urls.flatMap(given.targetsAt).map((target) => withFiles(target, access));
       return { target: await likeliest(host, targets), host };
     }),
   );
   return { places, ...(tls && { tls }) };
 }
 
+/** Only `--insecure-skip-tls-verify` holds beside the certificates of a host. */
+function withFiles(target: EtcdTarget, files: Tls | undefined): EtcdTarget {
+  if (files === undefined || target.tls === undefined) return target;
+  const acceptsAny = target.tls.rejectUnauthorized === false;
+  return { ...target, tls: { ...files, ...(acceptsAny && { rejectUnauthorized: false }) } };
+}
+
 async function readHost(text: string): Promise<OnHost | { host: string; error: DrillError }> {
   const [name = '', which] = text.replace('ssh://', '').split('/');
   if (!hostPattern.test(name))
-    throw new DrillError(`\`--hosts ${text}\`: expected names for \`ssh\`, separated by commas.`);
+    throw new DrillError(
+      `\`${text}\` is no host: expected names for \`ssh\`, separated by commas.`,
+    );
   const host = text.startsWith('ssh://') ? `ssh://${name}` : name;
   const opened = await openHostShell(host).catch(ifForUser);
   if (opened instanceof DrillError) return { host, error: opened };
