@@ -76,7 +76,7 @@ test.for([
     ['expectAlert', 'within'],
     '`within` is 300 ms',
   ],
-  [{ exercise: 'lost-quorm' }, ['exercise'], 'Did you mean `lost-quorum`'],
+  [{ exercise: 'lost-quorm' }, ['exercise'], 'did you mean `lost-quorum`'],
 ] as const)('%j is a mistake in %j', async ([stage, at, problem]) => {
   const found = await findMistakes(plan({ stages: [stage] }));
   expect(found).toEqual([

@@ -21,7 +21,8 @@ test.each(all)('%s gives hints in every situation', (_, { hints }) => {
 });
 
 test('an unknown exercise is refused with the nearest name', () => {
-  expect(() => exerciseOf('lost-qorum')).toThrow('Did you mean `lost-quorum`?');
+  expect(() => exerciseOf('lost-qorum')).toThrow('did you mean `lost-quorum`?');
+  expect(() => exerciseOf('backup')).toThrow('There is no exercise `backup`. See');
 });
 
 test.for([
