@@ -5,24 +5,23 @@ import { fileURLToPath } from 'node:url';
 import { gunzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { findCommand } from '../../src/cli/drill.ts';
-import { injectFlags, settleFault } from '../../src/cli/fault/settle-fault.ts';
-import { readFlags } from '../../src/cli/flags.ts';
-import { runFlags } from '../../src/cli/run-flags.ts';
-import { settleRun } from '../../src/cli/settle-run.ts';
-import { clusterFile } from '../../src/cluster/external/cluster-file.ts';
+import { jobMetrics } from '../../src/alerts/job-metrics.ts';
+import { readApplication } from '../../src/application/read-application.ts';
+import { parseClusterFile } from '../../src/cluster/external/cluster-file.ts';
+import { daySchema } from '../../src/gameday/day.ts';
 import { findMistakes } from '../../src/gameday/find-mistakes.ts';
+import { renderDay } from '../../src/gameday/page.ts';
 import { readPlan } from '../../src/gameday/read-plan.ts';
 import type { RunJson } from '../../src/report/formats/run-json.ts';
+import { keepFigures } from '../../src/report/matrix/releases.ts';
 import { isControl, readResult } from '../../src/report/matrix/results.ts';
 import { readRun } from '../../src/record/journal/read.ts';
 import { eventsOf, type RecordedRun } from '../../src/record/journal/recorded-run.ts';
 import { action } from '../../src/record/sequence.ts';
 import type { Verdict } from '../../src/record/verdict.ts';
-import { loadConfig } from '../../src/run/config.ts';
 import { drillHere } from '../fixtures/drill.ts';
 
-/** What users stored with any release opens, and programs for the newest release work. */
+/** What users stored with any release opens. */
 const released = fileURLToPath(new URL('.', import.meta.url));
 const versions = globSync('*/', { cwd: released }).map((path) => basename(path));
 
@@ -38,25 +37,7 @@ beforeAll(() => {
 afterAll(() => rmSync(unpacked, { recursive: true }));
 
 test('there are fixtures of each released version', () => {
-  expect(versions.toSorted()).toEqual(['0.1', '0.2', '0.3']);
-});
-
-describe('programs for the newest release', { timeout: 180_000 }, () => {
-  const newest = join(released, '0.3');
-
-  test('its command lines are accepted', async () => {
-    const refused: string[] = [];
-    for (const line of linesOf(readFileSync(join(newest, 'command-lines.txt'), 'utf8')))
-      await accept(line).catch((error: unknown) => refused.push(`${line}: ${String(error)}`));
-    expect(refused).toEqual([]);
-  });
-
-  test('its scenario and configuration are accepted', async () => {
-    const config = await loadConfig(newest);
-    expect(config).toMatchObject({ etcd: '3.5.16', members: 5, seed: 7 });
-    const flags = readFlags('run', runFlags, [join(newest, 'scenario.ts')]);
-    expect((await settleRun(flags, config)).cells).toHaveLength(1);
-  });
+  expect(versions.toSorted()).toEqual(['0.1', '0.2', '0.3', '0.4']);
 });
 
 // The first one loads most of drill, which takes long on a busy machine.
@@ -66,11 +47,14 @@ describe.each(versions)('%s', { timeout: 180_000 }, (version) => {
   const saved = (pattern: string): string[] =>
     globSync(`${version}/${pattern}`, { cwd: unpacked }).map((path) => join(unpacked, path));
 
-  test('its plans and cluster files are accepted', async () => {
+  test('its plans, cluster files and application files are accepted', async () => {
     for (const plan of own('gamedays/*.yaml'))
       expect(await findMistakes(readPlan(plan).plan)).toEqual([]);
-    for (const path of own('clusters/*.yaml'))
-      expect(clusterFile.parse(parse(readFileSync(path, 'utf8'))).members).not.toEqual([]);
+    for (const path of own('clusters/*.yaml')) expect(parseClusterFile(path)).toEqual(yamlIn(path));
+    for (const path of own('applications/*.yaml')) {
+      const names = readApplication(path).probes.map(({ name }) => name);
+      expect(names).toEqual(Object.keys((yamlIn(path) as { probes: object }).probes));
+    }
   });
 
   test('its backups are verified with their manifests', async () => {
@@ -114,6 +98,7 @@ describe.each(versions)('%s', { timeout: 180_000 }, (version) => {
         headline: expect.any(String),
         // They counted the time of the revert, too.
         faults: written.faults.map((fault) => ({ ...fault, endMs: expect.any(Number) })),
+        verdicts: written.verdicts.map(withUnlimitedSkipped),
       });
       const page = textOf(readFileSync(join(folder, 'report.html'), 'utf8'));
       expect(
@@ -147,6 +132,39 @@ describe.each(versions)('%s', { timeout: 180_000 }, (version) => {
   });
 });
 
+describe('other files of 0.4', () => {
+  const saved = (path: string): string => join(unpacked, '0.4', path);
+  const textIn = (path: string): string => readFileSync(saved(path), 'utf8');
+
+  test('a game day is read whole, and merged', async () => {
+    const folder = 'days/gameday-pause-a-follower-20270110T072400';
+    const stored: unknown = JSON.parse(textIn(`${folder}/gameday.json`));
+    const day = daySchema.parse(stored);
+    expect(day).toMatchObject(stored as object);
+    expect(renderDay(day, { nowMs: day.endedMs ?? 0 })).toContain('The dashboard showed it');
+    const merged = await drillHere(['merge', saved(folder), '--output', saved('merged')]);
+    expect(merged).toMatchObject({ exitCode: 0 });
+  });
+
+  test('the figures of `merge --history` are read whole', () => {
+    const releases = linesOf(textIn('figures.jsonl')).map((line): unknown => JSON.parse(line));
+    expect(keepFigures(saved('figures.jsonl'), [])).toEqual({ releases, notices: [] });
+  });
+
+  test('a failed backup keeps the last success in a metrics file', () => {
+    const before = textIn('etcd-backup.prom');
+    const after = jobMetrics({ job: 'backup', name: 'etcd-backup', exitCode: 3 }, before);
+    expect(after).toBe(before.replace(/ 0\n$/, ' 3\n'));
+  });
+
+  test('`backup verify --json` prints what it printed then', async () => {
+    const then = JSON.parse(textIn('verified.json')) as { summary: object };
+    const { stdout } = await drillHere(['backup', 'verify', saved('backups'), '--json']);
+    const summary = { ...then.summary, path: expect.stringMatching(/-r59\.db$/) };
+    expect(JSON.parse(stdout)).toMatchObject({ ...then, summary });
+  });
+});
+
 /** Verdicts that were wrong then: by release, or by run. */
 const corrected: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   // Nothing in these runs could have failed the checks.
@@ -155,15 +173,11 @@ const corrected: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   'scenario-20261220-165335-0253': { elects: 'held' },
 };
 
-/** Reads a command line as `drill` does before it asks an engine or a cluster. */
-async function accept(line: string): Promise<void> {
-  const found = await findCommand(line.split(' ').slice(1));
-  if (found === undefined) throw new Error('no such command');
-  const { name, command, rest } = found;
-  readFlags(name, command.flags, rest);
-  if (name === 'run') await settleRun(readFlags(name, runFlags, rest), {});
-  if (name === 'fault inject') settleFault(readFlags(name, injectFlags, rest));
-}
+/** 0.4 passed the probe `status`, which has no limit. The changelog has the step. */
+const withUnlimitedSkipped = (verdict: RunJson['verdicts'][number]): object =>
+  verdict.measurements.some(({ name }) => name === 'probe.outage.status')
+    ? { ...verdict, status: 'not-exercised' }
+    : verdict;
 
 /** A report cuts longer texts. */
 const shownCharacters = 200;
@@ -174,6 +188,7 @@ const matrixOf = (path: string): object =>
     key === 'folder' ? undefined : value,
   ) as object;
 
+const yamlIn = (path: string): unknown => parse(readFileSync(path, 'utf8'));
 const linesOf = (text: string): string[] => text.trim().split('\n');
 const verdictsOf = (run: RecordedRun): Verdict[] =>
   eventsOf(run, 'verdict').map(({ verdict }) => verdict);

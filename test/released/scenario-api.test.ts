@@ -6,8 +6,8 @@ import { bitFlip, flapping, loss, ridesOut, zones } from '../../src/index.ts';
 import { importFile } from '../../src/run/import-file.ts';
 
 // It imports `etcd-drill`, as users do.
-const released = await importFile(`${import.meta.dirname}/0.3/made-only.ts`);
-const { everyFault } = released as unknown as typeof import('./0.3/made-only.ts');
+const released = await importFile(`${import.meta.dirname}/0.4/made-only.ts`);
+const { everyFault } = released as unknown as typeof import('./0.4/made-only.ts');
 
 const members = ['a', 'b', 'c'].map(
   (zone, index) => ({ name: `m${index + 1}`, zone, disk: { image: 'x.img' } }) as unknown as Member,
@@ -23,7 +23,7 @@ test('faults take the options of the manual', () => {
   });
 });
 
-test('every fault of 0.3 can be made', () => {
+test('every fault of 0.4 can be made', () => {
   expect(everyFault(members, m1)).toHaveLength(37);
 });
 

@@ -1,0 +1,3 @@
+services:
+  pg1: { image: patroni-example }
+  pg2: { image: patroni-example }
