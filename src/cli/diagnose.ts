@@ -24,6 +24,7 @@ import { visible } from '../lib/format.ts';
 import { beginRepairChecks } from '../repair/check-repairs.ts';
 import { accessFlags } from './access.ts';
 import { command, json } from './command.ts';
+import { checkNames } from './diagnose/check-names.ts';
 import { brokenText, diagnosisText } from './diagnose/diagnosis-text.ts';
 import { loginOf } from './diagnose/login.ts';
 import { lookAtDisks } from './diagnose/look-at-disks.ts';
@@ -31,6 +32,7 @@ import { peerPortsOf } from './diagnose/peer-ports.ts';
 import { readBackups } from './diagnose/read-backups.ts';
 import { readSavedState, saveState } from './diagnose/saved-state.ts';
 import type { FlagTable, FlagValues } from './flags.ts';
+import { directCluster } from './on/direct-cluster.ts';
 import { fileForRepairs } from './on/file-for-repairs.ts';
 import { clusterNote, on, podFlags } from './on/flags.ts';
 import { type NamedCluster, readNamed } from './on/read-named.ts';
@@ -136,6 +138,8 @@ async function examineMachines(
     readAttendance(places),
     lookAtDisks(places),
   ]);
+  const warning = directCluster(cluster) && checkNames(attendance, places.length);
+  if (warning) warnings.write(`drill: Warning: ${warning}\n`);
   // Every rule would take the empty cluster for the right one.
   const stranded = explainStranded(disks, file);
   if (stranded.length > 0) return onlyProblems(stranded);
