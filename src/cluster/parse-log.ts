@@ -1,3 +1,4 @@
+import { stripVTControlCharacters } from 'node:util';
 import { etcdCaller } from '../explain/read/entry.ts';
 import { repairedWal } from '../facts/faults.ts';
 
@@ -25,8 +26,9 @@ export function parseLogLine(line: string): LogLine {
 
 const consoleLine = /^\d\S+\t([a-z]+)\t(?:\S+\t)?(\S+\.go:\d+)\t([^\t]*)(?:\t\{(".*)\})?$/;
 
-/** Gives a line of `--log-format=console` the usual format, JSON. Other lines stay as they are. */
-export function inUsualFormat(line: string): string {
+/** Removes the colour codes of start scripts, and gives a line of `--log-format=console` the usual format, JSON. */
+export function inUsualFormat(printed: string): string {
+  const line = stripVTControlCharacters(printed);
   const [, level, caller, msg, fields] = consoleLine.exec(line) ?? [];
   if (level === undefined) return line;
   const usual = JSON.stringify({ level, caller, msg });

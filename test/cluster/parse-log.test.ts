@@ -1,5 +1,10 @@
 import { describe, expect, test } from 'vitest';
-import { parseLogLine } from '../../src/cluster/parse-log.ts';
+import { inUsualFormat, parseLogLine } from '../../src/cluster/parse-log.ts';
+
+test('the colour codes of a start script are removed', () => {
+  const line = '\u001B[38;5;6metcd \u001B[38;5;5m10:02:03.45 \u001B[0m==> Stopping etcd';
+  expect(inUsualFormat(line)).toBe('etcd 10:02:03.45 ==> Stopping etcd');
+});
 
 describe('zap (3.4 and later)', () => {
   test('reads the term of an election', () => {
