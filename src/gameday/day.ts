@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { plain } from '../lib/markdown.ts';
+import { plainWithLinks } from '../lib/markdown.ts';
 
 export const noteKinds = ['noticed', 'diagnosed', 'acted', 'question'] as const;
 export type NoteKind = (typeof noteKinds)[number];
@@ -160,7 +160,9 @@ export function followUps({
     ...notices,
     ...stages.flatMap((stage, index) => {
       const { title, state: end, result, expected, startedMs } = stage;
-      if (end !== 'passed' && startedMs !== undefined) return [`${title}: ${result ?? end}`];
+      // A pause that was cut short or left out leaves nothing to do.
+      if (kindOf(stage) === 'pause' && (end === 'stopped' || end === 'planned')) return [];
+      if (end !== 'passed' && startedMs !== undefined) return [`${title}: ${result || end}`];
       if (startedMs === undefined) return isOver ? [`${title}: it did not run`] : [];
       // drill cannot judge what people expect to see.
       return expected !== undefined && isUnseen(stage, index)
@@ -173,7 +175,7 @@ export function followUps({
       ...(missing.length === 0 ? [] : [`Had no data ${times(missing)}: ${title}`]),
     ]),
     ...(stoppedBy === undefined ? [] : [`The day was stopped: ${stoppedBy}`]),
-    ...notes.flatMap(({ kind, text }) => (kind === 'question' ? [`Answer: ${text}`] : [])),
+    ...notes.flatMap(({ kind, text }) => (kind === 'question' ? [`Open question: ${text}`] : [])),
   ];
 }
 
@@ -182,6 +184,6 @@ export function checklist(day: Day): string {
   const { owner } = day.roles;
   const suffix = owner === undefined ? '' : ` (${owner})`;
   return followUps(day)
-    .map((each) => `- [ ] ${plain(`${each.replaceAll(/\s+/g, ' ')}${suffix}`)}\n`)
+    .map((each) => `- [ ] ${plainWithLinks(`${each.replaceAll(/\s+/g, ' ')}${suffix}`)}\n`)
     .join('');
 }

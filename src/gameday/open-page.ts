@@ -1,5 +1,5 @@
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { createAuthority } from '../cluster/started/authority.ts';
 import { newToken } from '../lib/page-token.ts';
@@ -41,9 +41,10 @@ export async function openPage({
   stop,
   act,
   print,
-}: OpenPage): Promise<{ finish(): Promise<void> } & AsyncDisposable> {
+}: OpenPage): Promise<{ finish(previous?: Day): Promise<void> } & AsyncDisposable> {
   const token = newToken();
   let askedMs = Number.NEGATIVE_INFINITY;
+  let previous: Day | undefined;
   const serving = {
     token,
     page(): string {
@@ -54,9 +55,8 @@ export async function openPage({
         writesPerSecond: heartbeat()?.writesPerSecond() ?? 0,
         stopping: stop.aborted ? String(stop.reason) : undefined,
       };
-      return day.endedMs === undefined
-        ? renderDay(day, { nowMs: nowMs(), live })
-        : readFileSync(join(folder, 'report.html'), 'utf8');
+      const now = { nowMs: nowMs(), servedFrom: resolve(folder) };
+      return renderDay(day, day.endedMs === undefined ? { ...now, live } : { ...now, previous });
     },
     report: (name: string) =>
       // Only those that the page links to.
@@ -83,7 +83,8 @@ export async function openPage({
       throw error;
     }
   return {
-    async finish() {
+    async finish(comparedWith) {
+      previous = comparedWith;
       if (nowMs() - askedMs < seenWithinMs) await pause(seenWithinMs);
     },
     [Symbol.asyncDispose]: () => servers.disposeAsync(),

@@ -1,3 +1,4 @@
+import { join } from 'node:path';
 import type { Look } from '../report/looks.ts';
 import { duration, instant, sentenceCase } from '../lib/format.ts';
 import { lanesSection } from '../report/page/charts/lanes.ts';
@@ -5,6 +6,8 @@ import {
   document,
   html,
   lines,
+  list,
+  prose,
   type Safe,
   figureList,
   row,
@@ -27,6 +30,8 @@ export interface Now {
     readonly stopping?: string | undefined;
   };
   readonly previous?: Day | undefined;
+  /** The folder of the day, if the page comes from its server, which ends with the day. */
+  readonly servedFrom?: string;
 }
 
 /** The page of a game day: live while it runs, afterwards the report. */
@@ -73,7 +78,7 @@ const longestPause = ({ longestGapMs, isGapOpen }: Day): Record<string, string> 
     ? {}
     : { 'Longest pause of writes': `${isGapOpen ? 'at least ' : ''}${duration(longestGapMs)}` };
 
-function hero(day: Day, { nowMs, live }: Now): Safe {
+function hero(day: Day, { nowMs, live, servedFrom }: Now): Safe {
   const { word, tone, mark } = lookOf(day, live);
   const figures = {
     [live ? 'Elapsed' : 'Duration']: duration(day.endedMs ?? nowMs),
@@ -95,8 +100,20 @@ function hero(day: Day, { nowMs, live }: Now): Safe {
     <h1><span class="mark" aria-hidden="true">${mark}</span>${word}</h1>
     ${live ? actions(day, live.stopping !== undefined) : null}
     <p class="headline" role="status">${headlineOf(day, live)}</p>
+    ${servedFrom === undefined ? null : whereIsReport(servedFrom, live !== undefined)}
     ${figureList(figures)}
   </header>`;
+}
+
+/** A tab that was hidden when the day ended never gets the final page. */
+function whereIsReport(folder: string, isLive: boolean): Safe {
+  const path = html`<code>${join(folder, 'report.html')}</code> on the machine that runs drill`;
+  return isLive
+    ? html`<p class="notices if-disconnected">The game day may be over. Its report is ${path}.</p>`
+    : html`<p class="notices">
+        The game day is over, and this address no longer works. The report, with links to the
+        reports of the stages, is ${path}.
+      </p>`;
 }
 
 const isPaused = (day: Day): boolean =>
@@ -110,6 +127,7 @@ function headlineOf(day: Day, live: Now['live']): string {
   const current = currentStage(day);
   if (current !== undefined)
     return current.expected ? `${current.title}. Expected: ${current.expected}` : current.title;
+  if (day.state === 'passed') return 'Every stage passed, and the hypothesis always held.';
   const isPreparing = live && day.stages.every(({ state }) => state === 'planned');
   return day.reason ?? (isPreparing ? 'Preparing the cluster' : '');
 }
@@ -138,7 +156,7 @@ function actions(day: Day, isStopping: boolean): Safe {
   </p>`;
 }
 
-const stages = (day: Day, { live }: Now): Safe =>
+const stages = (day: Day, { live, servedFrom }: Now): Safe =>
   html`<section>
     <h2>Stages</h2>
     ${stackingTable(
@@ -148,12 +166,20 @@ const stages = (day: Day, { live }: Now): Safe =>
       day.stages.map(({ title, expected = '', state, result = '', report, startedMs, endedMs }) => [
         title,
         expected,
-        html`<strong>${stageWord(state, live === undefined)}</strong> ${result}
-          ${report ? html`<a href="${linkTo(report, live?.token)}">Report</a>` : null}`,
+        html`<strong class="verdict ${toneOf(state)}"
+            >${stageWord(state, live === undefined)}</strong
+          >
+          ${result}
+          ${report && (live || servedFrom === undefined) ? html`<a href="${linkTo(report, live?.token)}">Report</a>` : null}`,
         startedMs === undefined || endedMs === undefined ? '' : duration(endedMs - startedMs),
       ]),
     )}
   </section>`;
+
+function toneOf(state: Day['stages'][number]['state']): Look['tone'] {
+  if (state === 'planned' || state === 'skipped') return 'idle';
+  return state === 'cleanup-failed' ? 'bad' : looks[state].tone;
+}
 
 const stageWord = (state: Day['stages'][number]['state'], isOver: boolean): string =>
   state === 'planned' && isOver ? 'Not run' : sentenceCase(state.replace('-', ' '));
@@ -168,7 +194,12 @@ const hypothesis = (day: Day): Safe =>
     ${stackingTable(
       'Hypothesis',
       'hypothesis',
-      ['Must hold', 'Now', 'Did not hold', 'Had no data'],
+      [
+        'Must hold',
+        day.endedMs === undefined ? 'Now' : 'At the end',
+        'Did not hold',
+        'Had no data',
+      ],
       day.hypothesis.map((each) => [
         each.title,
         `${each.state}: ${each.value}`,
@@ -190,7 +221,7 @@ const spansText = (spans: Day['hypothesis'][number]['broken']): string =>
         .map(({ fromMs, toMs }) =>
           toMs === undefined
             ? `since ${duration(fromMs)}`
-            : `${duration(toMs - fromMs)} at ${duration(fromMs)}`,
+            : `from ${duration(fromMs)} to ${duration(toMs)}`,
         )
         .join(', ');
 
@@ -213,7 +244,7 @@ function timeline(day: Day, { nowMs }: Now): Safe {
   return lanesSection({
     id: 'day',
     title: 'The day',
-    unit: 'stages, lapses of the hypothesis, pauses of writes, and notes',
+    unit: 'stages, when the hypothesis was not met, when no write succeeded, and notes',
     durationMs: endMs,
     lanes: [
       {
@@ -231,10 +262,10 @@ function timeline(day: Day, { nowMs }: Now): Safe {
               ],
         ),
       },
-      { name: 'broken', bars: bars('broken', 'Did not hold', 'fault-bar') },
+      { name: 'not met', bars: bars('broken', 'Did not hold', 'fault-bar') },
       ...(unknown.length === 0 ? [] : [{ name: 'unknown', bars: unknown }]),
       {
-        name: 'writes',
+        name: 'no write',
         bars: day.gaps.map(({ fromMs, toMs }) => ({
           title: 'No write was acknowledged',
           startMs: fromMs,
@@ -274,9 +305,7 @@ function tasks(day: Day): Safe | null {
     ? null
     : html`<section>
         <h2>Follow-ups</h2>
-        <ul>
-          ${found.map((each) => html`<li>${each}</li>`)}
-        </ul>
+        ${list('follow-ups', found.map(prose))}
         <pre id="follow-ups" hidden>${lines(checklist(day).trimEnd())}</pre>
         <button type="button" data-copy="follow-ups" hidden>Copy as Markdown</button>
       </section>`;
@@ -306,11 +335,7 @@ function comparison(day: Day, previous: Day | undefined): Safe | null {
 }
 
 const noteForm = (): Safe =>
-  html`<form
-    class="note"
-    data-post='{"do":"note"}'
-    data-if-failed="The note was not added. Try again."
-  >
+  html`<form class="note" data-post='{"do":"note"}' data-if-failed="The note was not added.">
     <h2>Add a note</h2>
     <label
       >Kind

@@ -19,7 +19,7 @@ export async function startPractice(
     const { code, output } = end;
     if (code === 0) return end;
     throw new DrillError(
-      `Cannot start a cluster for the game day: ${output.trim() || (signal.aborted ? 'drill was interrupted.' : `exit code ${code}.`)}`,
+      `Cannot start a cluster for the game day: ${output.trim() || `exit code ${code}.`}`,
       code === exitCode.notRemoved ? code : undefined,
     );
   };

@@ -170,8 +170,10 @@ export async function runGameDay(
     });
   } catch (error) {
     if (!(error instanceof DrillError)) throw error;
-    Object.assign(day, { state: 'not-started', reason: error.message });
     if (error.code === exitCode.notRemoved) day.left = error.message;
+    // A stop interrupts the commands that prepare the cluster, which is no failure of theirs.
+    const reason = day.left ?? (stop.signal.aborted ? String(stop.signal.reason) : error.message);
+    Object.assign(day, { state: 'not-started', reason });
   }
   const endedMs = nowMs();
   // Removing the cluster may hang, so the result is saved first.
@@ -181,9 +183,9 @@ export async function runGameDay(
   tell(day.state === 'passed' ? 'end' : 'failure', `${day.state}${why.replace(/\.$/, '')}.`);
   // The report names the receivers that were not told.
   await Promise.all(told);
-  writeReport({ ...day, endedMs }, folder, output, print);
+  const previous = writeReport({ ...day, endedMs }, folder, output, print);
   day.endedMs = endedMs;
-  await page?.finish();
+  await page?.finish(previous);
   const summary = [`${day.state.toUpperCase()}${why}`, `Report     ${join(folder, 'report.html')}`];
   for (const line of summary) {
     print('');

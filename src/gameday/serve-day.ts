@@ -11,15 +11,21 @@ import {
 } from '../lib/serve-pages.ts';
 import { noteKinds } from './day.ts';
 
+const person = z.string().max(100, 'A name has at most 100 characters.');
+
 /** What people do on the page and in the shell. */
 export const action = z.discriminatedUnion('do', [
-  z.strictObject({ do: z.literal('stop'), by: z.string().max(100).default('somebody') }),
+  z.strictObject({ do: z.literal('stop'), by: person.default('somebody') }),
   z.strictObject({ do: z.literal('continue') }),
   z.strictObject({
     do: z.literal('note'),
     kind: z.enum(noteKinds).default('noticed'),
-    text: z.string().trim().min(1).max(2000),
-    by: z.string().max(100).optional(),
+    text: z
+      .string()
+      .trim()
+      .min(1, 'The note is empty. Write what happened.')
+      .max(2000, 'A note has at most 2,000 characters.'),
+    by: person.optional(),
   }),
 ]);
 export type Action = z.infer<typeof action>;

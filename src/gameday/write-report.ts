@@ -23,18 +23,19 @@ function write(folder: string, name: string, text: string): void {
   renameSync(part, join(folder, name));
 }
 
-/** Writes the report, which compares it with the last finished day of the same plan in `output`. */
+/** Writes the report, which compares it with the last finished day of the same plan in `output`. Returns that day. */
 export function writeReport(
   day: Day,
   folder: string,
   output: string,
   print: (line: string) => void,
-): void {
+): Day | undefined {
   const previous = savedDays(day, output, print).find(
     ({ startedAt, state }) =>
       startedAt < day.startedAt && state !== 'running' && state !== 'not-started',
   );
   saveDay(day, folder, day.endedMs ?? 0, previous);
+  return previous;
 }
 
 type PlanOfDay = Pick<Day, 'plan' | 'cluster'>;

@@ -8,6 +8,7 @@ import {
   reactions,
 } from '../../src/gameday/day.ts';
 import { renderDay } from '../../src/gameday/page.ts';
+import { virtualDay } from '../fixtures/virtual-day.ts';
 
 const day: Day = {
   plan: 'Lose <the> leader',
@@ -113,7 +114,7 @@ test('what failed and what is open is left to do', () => {
   expect(followUps(day)).toEqual([
     'Drill kill: Writes stopped.',
     'Did not hold once: writes',
-    'Answer: Why did\nnobody call?',
+    'Open question: Why did\nnobody call?',
   ]);
 });
 
@@ -151,8 +152,23 @@ test('the checklist is Markdown in which text stays text', () => {
     notes: [{ t: 1, kind: 'question', text }],
   });
   expect(written.split('\n')).toHaveLength(2);
-  expect(written).toMatch(/^- \[ \] Answer: /);
+  expect(written).toMatch(/^- \[ \] Open question: /);
   expect(written.slice(5)).not.toMatch(/[<>[\]@]|\p{Cc}.|(?<!&)#/u);
+});
+
+test('the checklist keeps URLs and queries readable', () => {
+  const url = 'http://grafana/d/etcd?from=now-1h&var_job=etcd#top';
+  const text = `Why is max(etcd_server_has_leader) >= 1 at ${url}? _Really_`;
+  const notes = [{ t: 1, kind: 'question' as const, text }];
+  expect(checklist({ ...day, stages: [], hypothesis: [], roles: {}, notes })).toBe(
+    `- [ ] Open question: Why is max(etcd_server_has_leader) >= 1 at <${url}>? &#95;Really&#95;\n`,
+  );
+});
+
+test('a pause that was stopped or never began is no follow-up', async () => {
+  const stages = [{ pause: 'Look' }, { pause: 'Talk' }];
+  const stopped = await virtualDay({ stages, stoppedAtMs: 5000 });
+  expect(followUps(stopped)).toEqual(['The day was stopped: Ctrl-C']);
 });
 
 test('the page escapes what people write', () => {

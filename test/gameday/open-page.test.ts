@@ -34,7 +34,7 @@ async function watchDay() {
   const stack = new AsyncDisposableStack();
   const { path: folder } = stack.use(temporaryFolder());
   const startMs = performance.now();
-  stack.use(
+  const served = stack.use(
     await openPage({
       day,
       folder,
@@ -52,7 +52,7 @@ async function watchDay() {
   const page = stack.use(await browser.newPage({ viewport: { width: 1000, height: 600 } }));
   page.on('dialog', (dialog) => void dialog.accept());
   await page.goto(JSON.parse(readFileSync(join(folder, liveFile), 'utf8')).url);
-  return { day, page, acted, [Symbol.asyncDispose]: () => stack.disposeAsync() };
+  return { day, page, acted, folder, served, [Symbol.asyncDispose]: () => stack.disposeAsync() };
 }
 
 const focused = (page: Page) => page.locator(':focus').innerText();
@@ -115,6 +115,37 @@ test('without a connection the top of the page says so, also about a failed Stop
   ]);
   expect(await page.locator('.figures').ariaSnapshot()).not.toContain('(old)');
   expect(acted).toEqual([]);
+});
+
+test('a double tap adds one note', async () => {
+  await using watched = await watchDay();
+  const { page, acted } = watched;
+  await page.getByRole('textbox', { name: 'Note' }).fill('paged');
+  await page.evaluate(`for (const _ of [1, 2]) document.querySelector('.note button').click()`);
+  await page.getByText('Added.').waitFor();
+  await page.getByRole('button', { name: 'Stop' }).click();
+  await page.getByRole('heading', { name: 'Stopping' }).waitFor();
+  expect(acted.map((action) => action.do)).toEqual(['note', 'stop']);
+});
+
+test('a page that has missed the end says that the day may be over, and where its report is', async () => {
+  await using watched = await watchDay();
+  const { page, folder, served } = watched;
+  const hint = page.getByText('The game day may be over');
+  expect(await hint.isVisible()).toBe(false);
+  await served[Symbol.asyncDispose]();
+  await hint.waitFor();
+  expect(await hint.innerText()).toContain(join(folder, 'report.html'));
+});
+
+test('the final page names the saved report, and has no link to the server that ends', async () => {
+  await using watched = await watchDay();
+  const { day, page, folder } = watched;
+  day.stages = [{ title: 'Drill kill', state: 'passed', report: 'stages/kill/report.html' }];
+  Object.assign(day, { state: 'passed', endedMs: 5000 });
+  const hint = await page.getByText('The game day is over').innerText();
+  expect(hint).toContain(join(folder, 'report.html'));
+  expect(await page.getByRole('link').count()).toBe(0);
 });
 
 test('a phone shows whole words and numbers in all tables', async () => {

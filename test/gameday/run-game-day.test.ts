@@ -70,6 +70,23 @@ test('a day that is killed before its cluster is removed says how to remove it',
   expect(readFileSync(join(folder.path, saved, 'follow-ups.md'), 'utf8')).not.toContain('up-1');
 });
 
+test('a day that is stopped while its cluster starts says who stopped it', async () => {
+  using folder = temporaryFolder();
+  const [, own = ''] = process.argv;
+  onTestFinished(() => void (process.argv[1] = own));
+  process.argv[1] = join(folder.path, 'drill.cjs');
+  // Stands in for a `drill up` during which somebody clicks Stop.
+  writeFileSync(
+    process.argv[1],
+    `const { globSync, readFileSync } = require('node:fs');
+    const { url } = JSON.parse(readFileSync(globSync(__dirname + '/*/live.json')[0]));
+    console.error('Starting m1');
+    fetch(url, { method: 'POST', body: '{"do":"stop","by":"Ada"}' }).then(() => process.exit(130));`,
+  );
+  const day = await run({ cluster: {} }, folder.path);
+  expect(day).toMatchObject({ state: 'not-started', reason: 'Stopped by Ada' });
+});
+
 test('days of one name that begin together have a report each, with who was not told of the end', async () => {
   using folder = temporaryFolder();
   vi.useFakeTimers({ toFake: ['Date'] });

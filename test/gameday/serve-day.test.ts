@@ -43,8 +43,11 @@ test('reads what people do, and refuses everything else', async () => {
     { do: 'note', kind: 'noticed', text: 'paged' },
     { do: 'stop', by: 'ada' },
   ]);
-  for (const body of ['', '{', '{"do":"explode"}', '{"do":"note","text":" "}'])
+  for (const body of ['', '{', '{"do":"explode"}'])
     expect(await ask('secret', body)).toMatch(/^400 /);
+  expect(await ask('secret', '{"do":"note","text":" "}')).toBe(
+    '400 The note is empty. Write what happened.',
+  );
   expect(await ask('secret', 'x'.repeat(20_000))).toMatch(/^413 /);
   expect(acted).toHaveLength(2);
 });

@@ -116,7 +116,7 @@ test('the timeline does not draw a time without data as a break', () => {
   saveDay({ ...day, hypothesis: [condition] }, own, 5000);
   const page = readFileSync(join(own, 'report.html'), 'utf8');
   expect(page).toContain('No data: quorum');
-  expect(page).toContain('1 s at 3 s, perhaps only because of a gap in the scrapes');
+  expect(page).toContain('from 3 s to 4 s, perhaps only because of a gap in the scrapes');
   expect(page).toContain('Did not hold once, perhaps only because of a gap in the scrapes: quorum');
   expect(page).not.toMatch(/<rect\s+class="fault-bar"/);
 });

@@ -7,13 +7,20 @@ document.addEventListener('click', (event) => {
   void post(button);
 });
 
+let isSending = false;
+
 document.addEventListener('submit', async (event) => {
   event.preventDefault();
+  // The second tap of a double tap comes before drill has answered the first.
+  if (isSending) return;
   const form = event.target;
   const fields = Object.fromEntries([...new FormData(form)].filter(([, value]) => value !== ''));
   const said = form.querySelector('[data-said]');
   said.textContent = '';
-  if (!(await post(form, fields))) return;
+  isSending = true;
+  const isAdded = await post(form, fields);
+  isSending = false;
+  if (!isAdded) return;
   said.textContent = 'Added.';
   // People may have begun their next note.
   if (form.elements.text.value === fields.text) form.elements.text.value = '';
