@@ -6,7 +6,8 @@ import { drillVersion } from '../lib/version.ts';
 import { asJson, journalSchema } from '../record/journal/events.ts';
 import { emptyHistory } from '../record/journal/read.ts';
 import { eventsOf, recordedRun } from '../record/journal/recorded-run.ts';
-import { performSteps } from '../repair/perform.ts';
+import { type RepairFacts, repairFactsOf } from '../record/repair.ts';
+import { performSteps, recordFacts } from '../repair/perform.ts';
 import { CannotGoOn, type Step, type StepResult } from '../repair/step.ts';
 import { createReporters, defaultReporters, reportFiles } from '../report/formats/create.ts';
 import type { Screen } from '../report/formats/reporter.ts';
@@ -28,7 +29,10 @@ export interface Repair {
   readonly command: string;
   readonly etcdVersion: string;
   readonly parameters: Readonly<Record<string, string | number>>;
+  /** What still matters after the repair. */
   readonly notices: readonly string[];
+  /** Known before its first step. */
+  readonly facts?: RepairFacts;
   /** What the plan needed. */
   readonly prepared: readonly Prepared[];
   readonly steps: readonly Step[];
@@ -69,6 +73,7 @@ export interface Performed {
   readonly isComplete: boolean;
   readonly tookMs: number;
   readonly outageMs: number;
+  readonly facts: RepairFacts;
 }
 
 /** Performs the steps with a line for each, and writes the reports to a new folder in `output`. One step must give a verdict. */
@@ -91,6 +96,7 @@ export async function performRepair(repair: Repair, output: string): Promise<Per
   }
   const nowMs = (): number => preparedMs + opened.nowMs();
   const recorder = { ...opened, nowMs };
+  recordFacts(repair.facts ?? {}, recorder);
   const signal = interruptSignal({ doing: 'stopping', left: repair.ifUnfinished });
   let [left, outageMs] = [repair.steps.length, 0];
   let line: StepLine | undefined;
@@ -116,18 +122,24 @@ export async function performRepair(repair: Repair, output: string): Promise<Per
   line?.fail();
   const verdicts = eventsOf(recorder, 'verdict').map(({ verdict }) => verdict);
   const outcome = outcomeOf(end, verdicts, []);
+  const hasBegun = repair.steps.slice(0, -left).some(({ id }) => id === 'lock');
+  const isFinal = end.kind === 'failed' && end.error instanceof CannotGoOn;
+  const isUnfinished = hasBegun && !isFinal;
+  if (isUnfinished) recordFacts({ ifUnfinished: repair.ifUnfinished }, recorder);
   const tookMs = nowMs();
   write({ type: 'run.ended', t: tookMs, ...outcome });
   await recorder.history.close().catch(onFailure);
   await recorder.close();
   await reporter.onEnd?.(recordedRun(events, emptyHistory), folder);
   for (const reason of outcome.reasons) warnings.write(`drill: ${reason}\n`);
-  const hasBegun = repair.steps.slice(0, -left).some(({ id }) => id === 'lock');
-  const isFinal = end.kind === 'failed' && end.error instanceof CannotGoOn;
-  if (hasBegun && !isFinal) warnings.write(`${repair.ifUnfinished}\n`);
+  if (isUnfinished) warnings.write(`${repair.ifUnfinished}\n`);
   say(`Report: ${fromHere(join(folder, reportFiles.html))}`);
-  return { exitCode: outcome.exitCode, isComplete: left === 0, tookMs, outageMs };
+  const facts = repairFactsOf(recorder);
+  return { exitCode: outcome.exitCode, isComplete: left === 0, tookMs, outageMs, facts };
 }
+
+const sumOf = (steps: readonly Prepared[]): number =>
+  steps.reduce((sum, { tookMs }) => sum + tookMs, 0);
 
 const startEvent = (repair: Repair, run: string) => ({
   type: 'run.started' as const,
@@ -136,7 +148,7 @@ const startEvent = (repair: Repair, run: string) => ({
   run,
   drill: repair.name,
   summary: repair.summary,
-  startedAt: new Date().toISOString(),
+  startedAt: new Date(Date.now() - sumOf(repair.prepared)).toISOString(),
   pid: process.pid,
   command: repair.command,
   seed: 0,

@@ -7,14 +7,13 @@ import { quoted } from '../lib/advice.ts';
 import { formatDuration } from '../lib/duration.ts';
 import { DrillError } from '../lib/errors.ts';
 import { nameList } from '../lib/listed.ts';
-import { workFolderOf } from '../repair/data-folder.ts';
 import type { Host } from '../repair/hosts/host.ts';
 import { openHost } from '../repair/hosts/open-host.ts';
 import { newLock } from '../repair/lock.ts';
 import { findPlace } from '../repair/replace/find-place.ts';
 import { readStanding, type Standing } from '../repair/replace/read-standing.ts';
-import { asideSuffix, replaceSteps } from '../repair/replace/replace-steps.ts';
-import { command as shellCommand, runCommand, type Step } from '../repair/step.ts';
+import { replaceSteps } from '../repair/replace/replace-steps.ts';
+import { runCommand, type Step } from '../repair/step.ts';
 import { refuseDirectCluster } from './on/file-for-repairs.ts';
 import { onFile } from './on/flags.ts';
 import { command } from './command.ts';
@@ -100,24 +99,24 @@ export default command({
     if (script) return print(replaceScript(plan, steps, resolve(file), planOn));
     if (!yes) return await showPlan(plan, steps, again);
     say(...plan, '');
-    const { exitCode, isComplete, tookMs } = await performRepair(
+    const [summary = '', ...remarks] = plan;
+    const { exitCode, isComplete, tookMs, facts } = await performRepair(
       {
         name: 'replace',
-        summary: `Replace the member ${host.member.name}`,
+        summary,
         command: again,
         etcdVersion: standing.voters[0].status.version,
         parameters: { member: host.member.name },
-        notices: plan,
+        notices: remarks,
         prepared: [],
         steps,
-        ifUnfinished: `The other members keep their quorum, and no data was deleted.${host.controlPlane ? ' The control plane of this host stays stopped until the member is promoted.' : ''} To go on: ${again}`,
+        ifUnfinished: `The other members keep their quorum, and no data was deleted.${host.controlPlane ? ' The control plane of this host stays stopped until the member is promoted.' : ''} To go on:\n  ${again}`,
       },
       output,
     );
-    if (isComplete)
-      say(
-        `Replaced ${host.member.name} in ${formatDuration(tookMs)}.${await whereIsOldData(host)}`,
-      );
+    const folders = (facts.aside ?? []).map(({ folder }) => folder).join(', ');
+    const oldData = folders && ` Its old data is in ${folders}.`;
+    if (isComplete) say(`Replaced ${host.member.name} in ${formatDuration(tookMs)}.${oldData}`);
     return exitCode;
   },
 });
@@ -157,10 +156,4 @@ async function showPlan(
   for (const check of steps[0]?.commands?.flat() ?? []) await runCommand(check);
   const titles = steps.map(({ title }, index) => `  ${index + 1}. ${title}`);
   say(...plan, '', ...titles, '', 'Nothing was changed. To do this:', `  ${again}`);
-}
-
-async function whereIsOldData({ member, files }: Host): Promise<string> {
-  const list = `ls -d ${quoted(workFolderOf(member))}/member.${asideSuffix}* 2>/dev/null || true`;
-  const folders = (await runCommand(shellCommand(files, [list]))).split('\n').filter(Boolean);
-  return folders.length === 0 ? '' : ` Its old data is in ${folders.join(', ')}.`;
 }

@@ -2,9 +2,8 @@ import { clipped, lengthOf, type Span } from '../facts/span.ts';
 import { sentenceCase } from '../lib/format.ts';
 import { drillVersion } from '../lib/version.ts';
 import { outcomeLook } from '../report/looks.ts';
-import { canvas, chart, timeAxis } from '../report/page/charts/frame.ts';
+import { axisRow, canvas, chart, timeAxis } from '../report/page/charts/frame.ts';
 import { document, endRows, html, list, prose, type Safe, table } from '../report/page/html.ts';
-import { axisRow } from '../report/page/sections/timeline.ts';
 import { type Explanation, repeated } from './explain.ts';
 import type { Incident } from './incidents.ts';
 import { utc } from './read/times.ts';
@@ -60,7 +59,7 @@ function incidentSection(
     <p class="eyebrow">${words.whole(worst.startMs)}</p>
     <h2>${worst.headline}</h2>
     <p>${prose(`${worst.why}.`)}</p>
-    <p class="hint"><code>${placesText(worst.evidence)}</code></p>
+    <p class="hint">Evidence (log and line): <code>${placesText(worst.evidence)}</code></p>
     <p><strong>${prose(`${worst.remedy}.`)}</strong></p>
     ${repeats === undefined ? null : html`<p class="hint">${repeats}.</p>`}
     ${index < mostCharts ? lanes(explanation, around, `incident-${index + 1}`, `Incident ${index + 1}`) : null}
@@ -130,7 +129,7 @@ function lanes(explanation: Explanation, shown: Span, id: string, title: string)
   ${chart(canvas(axis, { faults: [], steps: [], proofs: [] }), {
     id,
     title,
-    unit: 'according to their logs',
+    unit: 'according to the logs',
     legend: [
       { mark: 'follower', label: 'has a log' },
       ...marks.filter(({ kind }) => happenings.some((each) => each.kind === kind)),

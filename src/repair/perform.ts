@@ -1,5 +1,7 @@
 import { allSettled } from '../lib/all-settled.ts';
 import { unlessAborted } from '../lib/wait.ts';
+import { asJson } from '../record/journal/events.ts';
+import { type RepairFacts, repairObservation } from '../record/repair.ts';
 import type { Recorder } from '../run/recorder.ts';
 import { performStep, type StepRole } from '../run/step.ts';
 import { type Command, runCommand, type Step, type StepResult } from './step.ts';
@@ -44,16 +46,25 @@ async function inTurn(
       role,
       ...(step.effect && { effect: step.effect }),
     };
-    const result = await performStep(label, recorder, () =>
-      unlessAborted(perform(step, signal, onProgress), signal),
-    );
+    const result = await performStep(label, recorder, async () => {
+      const done = await unlessAborted(perform(step, signal, onProgress), signal);
+      const data = { action: step.title, reason: done.detail ?? 'skipped' };
+      if (done.isSkipped) write({ type: 'observation', t: nowMs(), name: 'skipped', data });
+      return done;
+    });
     const { warnings = [], verdict } = result;
+    recordFacts({ ...step.facts, ...result.facts }, recorder);
     for (const message of warnings) write({ type: 'warning', t: nowMs(), message });
     if (verdict) write({ type: 'verdict', t: nowMs(), verdict });
     onEnd(step, result, nowMs() - startMs);
     if (verdict?.status === 'violated') return false;
   }
   return true;
+}
+
+export function recordFacts(facts: RepairFacts, { nowMs, write }: Performance['recorder']): void {
+  if (Object.keys(facts).length === 0) return;
+  write({ type: 'observation', t: nowMs(), name: repairObservation, data: asJson(facts) });
 }
 
 async function perform(

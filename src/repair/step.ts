@@ -1,4 +1,5 @@
 import { DrillError } from '../lib/errors.ts';
+import type { RepairFacts } from '../record/repair.ts';
 import type { Verdict } from '../record/verdict.ts';
 import type { Input, Limits } from './run-child.ts';
 import type { Shell } from './shell.ts';
@@ -14,6 +15,8 @@ export interface Step {
   readonly title: string;
   /** What it did, for the headline of the report: `m1 was replaced`. */
   readonly effect?: string;
+  /** What is true once it is done, for the report. */
+  readonly facts?: RepairFacts;
   /** A list for each host. Hosts work at the same time. */
   readonly commands?: readonly (readonly Command[])[];
   /** What drill then does as a client of etcd. */
@@ -52,6 +55,8 @@ export interface StepResult {
   readonly warnings?: readonly string[];
   /** It could not be done, and the repair goes on without it. */
   readonly isSkipped?: boolean;
+  /** What it has found out, for the report. */
+  readonly facts?: RepairFacts;
   /** A repair stops at one that is violated. */
   readonly verdict?: Verdict;
 }

@@ -17,6 +17,7 @@ import { applicationOf, outagesOf } from './model/outages.ts';
 import { outcomeOf } from './model/outcome.ts';
 import { probeLanes } from './model/probes.ts';
 import { proofsOf } from './model/proof.ts';
+import { repairOf } from './model/repair.ts';
 import { asUntested, testedNothing } from './model/untested.ts';
 
 /**
@@ -57,12 +58,13 @@ function modelOf(run: RecordedRun) {
     absentMs: absentMs(run, fault),
   }));
   const backup = rehearsalOf(run);
+  const repair = header.isRepair ? repairOf(run, header, steps, outcome) : null;
   const application = applicationOf(run);
   const sinceFault = activitySinceFault(run, activity);
   return {
     header,
     outcome,
-    look: runLook(outcome, header),
+    look: repair?.look ?? runLook(outcome, header),
     /** What the drill did, what happened and the result, in a few sentences. */
     headline: headlineOf({
       run,
@@ -72,6 +74,7 @@ function modelOf(run: RecordedRun) {
       steps,
       durationMs,
       backup,
+      repair,
       activity: sinceFault,
     }),
     keyFigures: keyFigures(
@@ -89,6 +92,8 @@ function modelOf(run: RecordedRun) {
     certificates: observed(run, 'certificate-shown'),
     /** What a rehearsal found out about the backup; null for drills. */
     backup,
+    /** What a restore, its undo or a replacement did; null for drills. */
+    repair,
     leadership: leadershipOf(run, durationMs),
     /** As the checks gave them, for programs. */
     verdicts,

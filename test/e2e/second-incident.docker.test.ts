@@ -1,3 +1,5 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { openAdmin } from '../../src/etcd/admin.ts';
 import { type EtcdClient, openClient } from '../../src/etcd/client.ts';
@@ -21,6 +23,14 @@ async function exits(code: number, ...words: string[]): Promise<string> {
   const { exitCode, stdout, stderr } = await drill(words, options);
   expect(exitCode, stdout + stderr).toBe(code);
   return stdout + stderr;
+}
+
+/** The text at the top of the report that a repair has named in its output. */
+function firstScreen(output: string): string {
+  const [, path = ''] = /^Report: (.+)$/m.exec(output) ?? [];
+  const [top = ''] =
+    /<header.*<\/header>/s.exec(readFileSync(join(folder.path, path), 'utf8')) ?? [];
+  return top.replaceAll(/(?:<[^>]*>|\s)+/g, ' ');
 }
 
 async function withMember<T>(member: string, use: (client: EtcdClient) => Promise<T>): Promise<T> {
@@ -56,8 +66,9 @@ test('a restore that is interrupted in the outage is undone with the command tha
   await using started = startDrill(restore, options);
   await until('the members to stop', 120_000, async () => started.says('✓ Stop') || undefined);
   started.signal('SIGINT');
-  const { exitCode, stderr } = await started.ended;
+  const { exitCode, stdout, stderr } = await started.ended;
   expect(exitCode).toBe(130);
+  expect(firstScreen(stdout)).toMatch(/Unfinished .* To go on: .* --undo --id /);
   await exits(0, 'restore', ...on, ...undoWords(stderr), '--yes');
   await expectKeys('later', 'saved');
 });
@@ -75,6 +86,10 @@ test('a killed restore goes on, although its staged data was deleted', async () 
   expect(output).toMatch(
     /during\s+this\s+restore\s+are\s+only\s+there.*docker cp.*rescue etcd1\/member\.before-/s,
   );
+  expect(firstScreen(output)).toMatch(
+    /Restored .*\.db, taken .* Dropped 1 write since the backup.* \/data\/etcd\/member\.before-/,
+  );
+  expect(firstScreen(output)).not.toContain('drill recover');
   await expectKeys('saved');
   expect(await exits(3, ...restore, '--undo')).toContain('--undo --id');
   await expectKeys('saved');
@@ -100,7 +115,8 @@ test('a member of it is replaced, and the folder of its backups passes a rehears
   const idOf = () =>
     withMember('etcd2', async (client) => (await openAdmin(client).status()).memberId);
   const before = await idOf();
-  await exits(0, 'replace', 'etcd2', ...on, '--yes');
+  const output = await exits(0, 'replace', 'etcd2', ...on, '--yes');
+  expect(firstScreen(output)).toMatch(/Replaced .* Old data In \/data\/etcd\/member\.replaced-/);
   expect(await idOf()).not.toBe(before);
   await expectKeys('saved', 'since/a', 'since/b', 'third');
   expect(await project.inVolume('etcd2', 'ls /data/etcd')).not.toContain('drill-lock');

@@ -4,6 +4,7 @@ import { probeExclusive } from '../../src/assertions/probe-exclusive.ts';
 import type { JournalEvent } from '../../src/record/journal/events.ts';
 import type { Verdict } from '../../src/record/verdict.ts';
 import { reportModel } from '../../src/report/model.ts';
+import { renderReport } from '../../src/report/page/render.ts';
 import {
   attempts,
   downBetween,
@@ -13,7 +14,9 @@ import {
 } from '../fixtures/probed-run.ts';
 import { heldVerdicts, violatedVerdict } from '../fixtures/verdicts.ts';
 
-function modelOf(events: readonly JournalEvent[], ofEtcd: readonly Verdict[], atMostOne = false) {
+const modelOf = (...given: Parameters<typeof judgedRun>) => reportModel(judgedRun(...given));
+
+function judgedRun(events: readonly JournalEvent[], ofEtcd: readonly Verdict[], atMostOne = false) {
   const check = atMostOne
     ? probeExclusive({ probe: 'db' })
     : probeAvailable({ probe: 'db', maxGap: '3s' });
@@ -23,7 +26,7 @@ function modelOf(events: readonly JournalEvent[], ofEtcd: readonly Verdict[], at
     ...verdicts.map((verdict): JournalEvent => ({ type: 'verdict', t: 31_000, verdict })),
     { type: 'run.ended', t: 31_000, outcome, exitCode: outcome === 'held' ? 0 : 1, reasons: [] },
   ];
-  return reportModel(probedRun([...events, ...end], { atMostOne }));
+  return probedRun([...events, ...end], { atMostOne });
 }
 
 test('the application comes first, and the figures of etcd say whose they are', () => {
@@ -58,6 +61,13 @@ test('its failure comes before those of etcd, and is told once', () => {
   expect(probes[0]?.spans.filter(({ state }) => state === 'down')).toMatchObject([
     { startMs: 12_000, endMs: 17_010 },
   ]);
+});
+
+test('the evidence of a failed probe has its lane, and its figure is marked', () => {
+  const page = renderReport(judgedRun(attempts('a', downBetween(12_000, 17_000)), heldVerdicts));
+  const [evidence] = /<article class="card" id="proof-1-1">.*?<\/article>/s.exec(page) ?? [];
+  expect(evidence).toContain('<title>db: down</title>');
+  expect(page.match(/<b class="missed">[^<]*/g)).toEqual(['<b class="missed">✗ 5.01 s']);
 });
 
 test('a probe with one holder has a lane for each place', () => {

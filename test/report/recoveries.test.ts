@@ -69,7 +69,9 @@ describe('a recovery', () => {
   test('has a section on the page, with a bar per phase', () => {
     const page = renderReport(run);
     expect(page).toContain('<h2>Recovery</h2>');
-    expect(page).toMatch(/✓ service restored<\/span> 2\.31 s\s+after the loss at 7\.000 s/);
+    expect(page).toMatch(
+      /✓ service restored<\/span> 2\.31 s\s+after the outage began at\s+7\.000 s/,
+    );
     expect(page).toMatch(/<th scope="row">restore<\/th>\s*<td>800 ms<\/td>/);
     expect(page).toMatch(/x="12\.99%"\s+width="34\.63%"/);
   });

@@ -24,7 +24,7 @@ import {
 import { restoreSteps } from '../../repair/restore/restore-steps.ts';
 import type { Restore } from '../../repair/restore/shared-steps.ts';
 import type { Plan } from '../../repair/restore/state.ts';
-import { requireReach, type Survey } from '../../repair/restore/survey.ts';
+import { isDown, requireReach, type Survey } from '../../repair/restore/survey.ts';
 import { ageText } from '../backup/backup-lines.ts';
 import { commandLine } from '../command-line.ts';
 import { performRepair, type Prepared, preparing } from '../repair.ts';
@@ -35,7 +35,13 @@ import { accessOf, openCluster } from './open-cluster.ts';
 import { readBump } from './read-bump.ts';
 import { type RestoreFlags, restoreFlags } from './restore-flags.ts';
 import { restoreScript, scriptWithoutHosts } from './scripts.ts';
-import { contentWarnings, planWarnings, shortPlan, warningsAbout } from './short-plan.ts';
+import {
+  contentWarnings,
+  memberWarnings,
+  newerData,
+  shortPlan,
+  warningsAbout,
+} from './short-plan.ts';
 import { requireStageable, stageOnly } from './stage-only.ts';
 import { hereText, toolHere } from './tool-here.ts';
 import { goOnCommand, undoCommand, waysOut } from './ways-out.ts';
@@ -188,11 +194,11 @@ async function perform(
 ): Promise<number> {
   const { plan, backup, survey, version } = restore;
   const notices = [
-    ...planWarnings(restore),
+    ...memberWarnings(restore),
     ...(restore.isVerified ? ((await restore.verification).warnings ?? []) : []),
   ];
   if (isBegun(survey, plan)) say(`    The restore that began at ${plan.startedAt} goes on.`);
-  say(...notices.map((notice) => `    WARNING: ${notice}`));
+  say(...[...newerData(restore), ...notices].map((notice) => `    WARNING: ${notice}`));
   const { exitCode, isComplete, tookMs, outageMs } = await performRepair(
     {
       name: 'restore',
@@ -201,6 +207,11 @@ async function perform(
       etcdVersion: version,
       parameters: { backup: backup.summary.path, id: plan.id, revision: plan.revision },
       notices,
+      facts: {
+        backup: { path: backup.summary.path, takenAt: backup.manifest?.takenAt },
+        wasDown: isDown(survey),
+        undo: undoCommand(flags, plan, false),
+      },
       prepared,
       steps: restoreSteps(restore),
       ifUnfinished: [

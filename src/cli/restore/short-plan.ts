@@ -5,14 +5,14 @@ import { settingOf } from '../../etcd/settings.ts';
 import { advice } from '../../lib/advice.ts';
 import { amount } from '../../lib/format.ts';
 import { listed, nameList } from '../../lib/listed.ts';
-import { workFolderOf } from '../../repair/data-folder.ts';
 import { hasLiveData } from '../../repair/restore/member-state.ts';
 import { absentMembers } from '../../repair/restore/plan.ts';
 import { hasMovedData, isBegun } from '../../repair/restore/progress.ts';
 import { restoreSteps } from '../../repair/restore/restore-steps.ts';
-import type { Restore } from '../../repair/restore/shared-steps.ts';
+import { asideOn, type Restore } from '../../repair/restore/shared-steps.ts';
 import type { Site } from '../../repair/restore/survey.ts';
 import type { Step } from '../../repair/step.ts';
+import { foldersText } from '../../report/model/repair.ts';
 import { rescueWarnings, sizeText } from '../backup/backup-lines.ts';
 import { flawsOf } from '../backup/flaws.ts';
 import { rawRisks } from '../backup/verify.ts';
@@ -54,23 +54,15 @@ function siteLine(site: Site): string {
 
 /** `The old data is in /var/lib/etcd/member.before-… on each host.` */
 export function asideText(which: string, sites: readonly Site[], suffix: string): string {
-  const byFolder = Map.groupBy(
-    sites,
-    ({ host }) => `${workFolderOf(host.member)}/member.${suffix}`,
-  );
-  const places = [...byFolder].map(([folder, there]) => `${folder} of ${nameList(there)}`);
-  return places.length === 0 ? '' : `The ${which} data is in ${listed(places)}.`;
+  if (sites.length === 0) return '';
+  return `The ${which} data is in ${foldersText(asideOn(sites, suffix))}.`;
 }
 
 /** What somebody should know before this restore. */
 export const warningsAbout = (restore: Verified): string[] => [
-  ...planWarnings(restore),
-  ...contentWarnings(restore),
-];
-
-export const planWarnings = (restore: Restore): string[] => [
-  ...(hasMovedData(restore.survey, restore.plan) ? [] : newerData(restore)),
+  ...newerData(restore),
   ...memberWarnings(restore),
+  ...contentWarnings(restore),
 ];
 
 /** These are known only once the whole backup is read. */
@@ -86,11 +78,11 @@ export const backupWarnings = ({ summary, manifest }: VerifiedBackup): string[] 
   ...inheritedLines(summary).map((line) => `After the restore, ${line.trim()}.`),
 ];
 
-function newerData({
-  backup: { summary, manifest },
-  survey: { sites },
-  access,
-}: Restore): string[] {
+/** Advice that helps only before the restore. */
+export function newerData({ backup, survey, plan, access }: Restore): string[] {
+  if (hasMovedData(survey, plan)) return [];
+  const { summary, manifest } = backup;
+  const { sites } = survey;
   const revision = Math.max(...sites.map(({ status }) => status?.revision ?? 0));
   const ahead = sites.filter(({ status }) => status?.revision === revision);
   const [{ status } = {}] = ahead;
@@ -115,7 +107,7 @@ function newerData({
       ];
 }
 
-function memberWarnings({ backup, survey, plan }: Restore): string[] {
+export function memberWarnings({ backup, survey, plan }: Restore): string[] {
   const { summary } = backup;
   const { sites, unreachable } = survey;
   const quotaOf = ({ host }: Site): number =>

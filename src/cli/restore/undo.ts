@@ -13,7 +13,7 @@ import { chooseUndo, restoreLines, type UndoRequest } from '../../repair/restore
 import { hasMark } from '../../repair/restore/member-state.ts';
 import { nameOf } from '../../repair/restore/progress.ts';
 import { type Plan, suffixes } from '../../repair/restore/state.ts';
-import { requireReach, type Survey } from '../../repair/restore/survey.ts';
+import { isDown, requireReach, type Survey } from '../../repair/restore/survey.ts';
 import { restoredIn, startedBy, undoSteps } from '../../repair/restore/undo-steps.ts';
 import { scriptOf } from '../../repair/script.ts';
 import { performRepair } from '../repair.ts';
@@ -64,7 +64,9 @@ export async function undoRestore(
     command,
     etcdVersion: survey.sites.find(({ status }) => status)?.status?.version ?? 'unknown',
     parameters: { backup: plan.backup.path, id: plan.id },
-    notices: effects,
+    // The report says itself what was dropped.
+    notices: effects.slice(1),
+    facts: { wasDown: isDown(survey) },
     prepared: [],
     steps,
     ifUnfinished: `The undo is unfinished. To go on:\n  ${command}`,

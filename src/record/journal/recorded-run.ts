@@ -250,7 +250,7 @@ const schemas = {
   sequence: z.object({ actions: z.array(action) }),
   /** The objects of Kubernetes that etcd has at the end. */
   'stored-objects': z.object({ objects }),
-  /** A random action that was not possible at its moment. */
+  /** A random action, or a step of a repair, that was not possible at its moment. */
   skipped: z.object({ action: z.string(), reason: z.string() }),
   spared: z.object({ fromMs: ms, toMs: ms, beforeFromMs: ms, beforeToMs: ms }),
   /** The clock of the run stopped for `lastedMs`, at some moment since `fromMs`. */

@@ -108,6 +108,10 @@ export async function compareKeys(
   const { result, summary } = await compareVoters([{ name, target, status }, other]);
   if (result === 'different') return failed(summary);
   return result === 'same'
-    ? { ...judged, status: 'held', summary: `${found}, with the same values as on ${other.name}` }
-    : { ...judged, status: 'inconclusive', summary: `${found}, but ${summary}` };
+    ? {
+        ...judged,
+        status: 'held',
+        summary: `${name} has ${found}, with the same values as on ${other.name}`,
+      }
+    : { ...judged, status: 'inconclusive', summary: `${name} has ${found}, but ${summary}` };
 }

@@ -6,13 +6,20 @@ import { connectEngine } from '../../docker/connect-engine.ts';
 import { quorum } from '../../facts/quorum.ts';
 import { quoted } from '../../lib/advice.ts';
 import { nameList } from '../../lib/listed.ts';
+import type { Aside } from '../../record/repair.ts';
 import type { Verdict } from '../../record/verdict.ts';
-import { createFolders, hasSeparateLog, isMountedIn, ownerOf } from '../data-folder.ts';
+import {
+  createFolders,
+  hasSeparateLog,
+  isMountedIn,
+  ownerOf,
+  workFolderOf,
+} from '../data-folder.ts';
 import { spaceCheckOf, startChecksOf } from '../host-checks.ts';
 import type { Host, HostToCheck } from '../hosts/host.ts';
 import { lockStep, releasing, type RepairLock, underLock } from '../lock.ts';
 import { refuse } from '../shell.ts';
-import { type Command, command, type Step } from '../step.ts';
+import { type Command, command, runCommand, type Step } from '../step.ts';
 import { beforeMoving, requireLiveData, storesOf, vacate } from '../stores.ts';
 import { answering, compareKeys, type Whereabouts, whyNotAnswering } from './await-member.ts';
 import {
@@ -44,7 +51,7 @@ export interface Replacement {
 }
 
 /** The old data is in `member.replaced-TIME`. */
-export const asideSuffix = 'replaced-';
+const asideSuffix = 'replaced-';
 
 /**
  * The steps that give a member a new id and the data of the others. It gets its vote last, so no step can cost the quorum.
@@ -76,7 +83,12 @@ export async function replaceSteps(replacement: Replacement): Promise<Step[]> {
       title: `Stop ${name}${host.controlPlane ? ' and its control plane' : ''}`,
       commands: [[underLock(lock, host, []), ...stop]],
     }),
-    { id: 'move', title: `Move the data of ${name} aside`, commands: [[moveAside(host, lock)]] },
+    {
+      id: 'move',
+      title: `Move the data of ${name} aside`,
+      commands: [[moveAside(host, lock)]],
+      client: { perform: async () => ({ facts: { aside: await oldDataOn(host) } }), script: [] },
+    },
     { id: 'add', title: `Add ${name} as a learner`, client: addition(change) },
     {
       id: 'join',
@@ -108,7 +120,10 @@ export async function replaceSteps(replacement: Replacement): Promise<Step[]> {
       ],
       client: {
         // `readStanding` has just asked them.
-        perform: async () => replacement.verdict && { verdict: replacement.verdict },
+        perform: async () => ({
+          ...(replacement.verdict && { verdict: replacement.verdict }),
+          ...(hasJoined && { facts: { aside: await oldDataOn(host) } }),
+        }),
         script: [...scriptFunctions(replacement.etcdctl, change), 'ctl endpoint health'],
       },
     },
@@ -137,7 +152,7 @@ export async function replaceSteps(replacement: Replacement): Promise<Step[]> {
     {
       id: 'promote',
       title: `Promote ${name}`,
-      effect: `${name} was replaced`,
+      effect: `${name} was replaced, with the data of ${nameList(standing.voters)}`,
       client: promotion(change),
     },
     ...planes.map(({ start }) => ({
@@ -226,6 +241,13 @@ function checkLogFolder({ member, files }: HostToCheck): Command[] {
   const why = `A disk is mounted at or in ${member.logFolder}, where etcd cannot create a log. Move the log to a subfolder of that disk, and name that with --wal-dir.`;
   const log = `log=$(readlink -f ${quoted(member.logFolder)} || echo ${quoted(member.logFolder)})`;
   return [command(files, [log, `! ${isMountedIn('$log')} || ${refuse(why)}`])];
+}
+
+/** Also that of earlier attempts, because one that begins anew moves only the learner's data aside. */
+async function oldDataOn({ member, files }: Host): Promise<Aside> {
+  const list = `ls -d ${quoted(workFolderOf(member))}/member.${asideSuffix}* 2>/dev/null || true`;
+  const folders = (await runCommand(command(files, [list]))).split('\n').filter(Boolean);
+  return folders.map((folder) => ({ member: member.name, folder }));
 }
 
 const moveAside = (host: Host, lock: RepairLock): Command =>

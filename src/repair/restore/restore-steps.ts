@@ -1,6 +1,7 @@
 import { restoredIds } from '../../backup/restore/running-members.ts';
 import type { StatusAnswer } from '../../etcd/locate-member.ts';
 import { DrillError, exitCode } from '../../lib/errors.ts';
+import { instant } from '../../lib/format.ts';
 import { nameList } from '../../lib/listed.ts';
 import { releasing, underLock } from '../lock.ts';
 import { refuse } from '../shell.ts';
@@ -11,6 +12,7 @@ import { hasMark, stateOf } from './member-state.ts';
 import { moves, removingCopies, requireSource } from './moves.ts';
 import { hasMovedData, membersIn } from './progress.ts';
 import {
+  asideOn,
   awaitMembers,
   awaitRunning,
   controlPlaneSteps,
@@ -22,7 +24,7 @@ import {
 } from './shared-steps.ts';
 import { stageSteps } from './stage-steps.ts';
 import { placing } from './stage.ts';
-import { isMarked, marking, type Plan, tokenOf } from './state.ts';
+import { isMarked, marking, type Plan, suffixes, tokenOf } from './state.ts';
 import type { Site } from './survey.ts';
 
 /**
@@ -76,12 +78,19 @@ function refuseOvertaken({ plan }: Restore, answers: readonly StatusAnswer[]): v
     );
 }
 
-const placeStep = (members: readonly Site[], { plan, lock }: Restore): Step => ({
-  id: 'place',
-  title: 'Move the old data aside, and the restored data into its place',
-  commands: members.map(({ host }) => [placing(host, plan, lock)]),
-  isOutage: true,
-});
+function placeStep(members: readonly Site[], { plan, backup, lock }: Restore): Step {
+  const withData = members.filter(({ name }) => plan.old.withData.includes(name));
+  return {
+    id: 'place',
+    title: 'Move the old data aside, and the restored data into its place',
+    facts: {
+      aside: asideOn(withData, suffixes(plan).old),
+      dropsAfter: { revision: backup.summary.revision, clusterId: backup.manifest?.clusterId },
+    },
+    commands: members.map(({ host }) => [placing(host, plan, lock)]),
+    isOutage: true,
+  };
+}
 
 function startStep(members: readonly Site[], { plan, backup, access, lock }: Restore): Step {
   const ids = restoredIds(plan.members, tokenOf(plan)).map(({ id }) => id);
@@ -95,10 +104,11 @@ function startStep(members: readonly Site[], { plan, backup, access, lock }: Res
       exitCode.violated,
     );
   };
+  const when = backup.manifest ? ` of ${instant(backup.manifest.takenAt)}` : '';
   return {
     id: 'start',
     title: `Start ${nameList(members)}, from revision ${plan.revision}`,
-    effect: `${nameList(members)} started from the backup`,
+    effect: `${nameList(members)} started from the backup${when}`,
     commands: members.map(({ host }) => [
       underLock(lock, host, requireLiveData(host.member)),
       host.start,

@@ -1,3 +1,4 @@
+import { resolve } from 'node:path';
 import { takeBackup } from '../../backup/take/take-backup.ts';
 import { takeFromAny } from '../../backup/take/take-from-any.ts';
 import type { PeekedBackup, VerifiedBackup } from '../../backup/take/verify-backup.ts';
@@ -14,6 +15,8 @@ import { fromHere } from '../../lib/from-here.ts';
 import { nameList } from '../../lib/listed.ts';
 import { privateFolder } from '../../lib/private-folder.ts';
 import { isTimeout } from '../../lib/wait.ts';
+import type { Aside } from '../../record/repair.ts';
+import { workFolderOf } from '../data-folder.ts';
 import { lockStep, type RepairLock, underLock } from '../lock.ts';
 import { refuse } from '../shell.ts';
 import type { Step, StepResult } from '../step.ts';
@@ -90,16 +93,20 @@ export function saveStep(
   guard?: (answers: readonly StatusAnswer[]) => void,
 ): Step {
   const backUp = `${program} backup --on ${quoted(file ?? '')} --to ${quoted(saveTo)}`;
-  const perform = async (signal: AbortSignal) => {
+  const perform = async (signal: AbortSignal): Promise<StepResult> => {
     const asked = sites.flatMap(({ name, place }) =>
       place ? askStatus({ ...place.target, member: name }) : [],
     );
     const answers = (await Promise.all(asked)).filter(isAnswer);
     guard?.(answers);
-    if (answers.length === 0)
+    const newest = withNewestData(answers);
+    if (newest[0] === undefined)
       return { isSkipped: true, detail: 'skipped, because no member answers' };
+    const { revision, clusterId } = newest[0].status;
+    const replaced = { revision, clusterId };
     try {
-      return { detail: fromHere(await save(answers, saveTo, signal)) };
+      const savedTo = await save(newest, saveTo, signal);
+      return { detail: fromHere(savedTo), facts: { replaced, savedTo: resolve(savedTo) } };
     } catch (error) {
       if (!(error instanceof DrillError || error instanceof EtcdError) || signal.aborted)
         throw error;
@@ -108,6 +115,7 @@ export function saveStep(
         isSkipped: true,
         detail: 'not possible, but its files are kept',
         warnings: [messageOf(error)],
+        facts: { replaced },
       };
     }
   };
@@ -125,12 +133,11 @@ export function saveStep(
 }
 
 async function save(
-  answers: readonly StatusAnswer[],
+  newest: readonly StatusAnswer[],
   to: string,
   signal: AbortSignal,
 ): Promise<string> {
   await using opened = new AsyncDisposableStack();
-  const newest = withNewestData(answers);
   const clients = newest.map(({ target }) => opened.use(openClient(target)));
   const request = { folder: privateFolder(to), now: () => new Date(), signal };
   const [source] = clients;
@@ -139,6 +146,13 @@ async function save(
   // The error has the same reasons.
   return (await takeFromAny(clients, request, () => undefined)).path;
 }
+
+/** The folder with this suffix on each of the hosts. */
+export const asideOn = (sites: readonly Site[], suffix: string): Aside =>
+  sites.map(({ name, host }) => ({
+    member: name,
+    folder: `${workFolderOf(host.member)}/member.${suffix}`,
+  }));
 
 /** API servers first: without etcd they take long to end. */
 export function stopSteps(sites: readonly Site[], lock: RepairLock): Step[] {

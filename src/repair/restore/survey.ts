@@ -134,3 +134,5 @@ export function requireReach({ sites, unreachable }: Survey, isStopped: boolean)
       `drill cannot reach ${hosts}, so etcd may still run there. ${reason} If you are sure that it is stopped, run again with \`--old-cluster-stopped\`: drill then goes on without ${hosts}.`,
     );
 }
+
+export const isDown = ({ sites }: Survey): boolean => !sites.some(({ status }) => status?.leader);

@@ -1,6 +1,7 @@
 import { quorum } from '../../facts/quorum.ts';
 import { advice } from '../../lib/advice.ts';
 import { DrillError } from '../../lib/errors.ts';
+import { instant } from '../../lib/format.ts';
 import { nameList } from '../../lib/listed.ts';
 import type { Verdict } from '../../record/verdict.ts';
 import { startChecksOf } from '../host-checks.ts';
@@ -12,6 +13,7 @@ import { moves, moving, removingCopies, requireSource } from './moves.ts';
 import { anyHasMark, hasMovedData } from './progress.ts';
 import {
   type Access,
+  asideOn,
   awaitMembers,
   awaitRunning,
   controlPlaneSteps,
@@ -38,6 +40,7 @@ export function undoSteps(undo: Planned): Step[] {
   const onEach = (linesOf: (site: Site) => string[], sites = known) =>
     sites.map((site) => [underLock(lock, site.host, linesOf(site))]);
   const saves = isOutage && !anyHasMark(survey, plan, 'undoing');
+  const placed = survey.sites.filter((site) => hasMark(site, plan, 'placed'));
   return [
     {
       id: 'check',
@@ -57,11 +60,15 @@ export function undoSteps(undo: Planned): Step[] {
       title: isOutage
         ? 'Move the restored data aside, and the old data back'
         : 'Remove the restored data, which etcd has not used',
-      effect: 'the restore was undone',
+      effect: `the restore of ${instant(plan.startedAt)} was undone`,
+      facts: {
+        aside: asideOn(placed, suffixes(plan).undone),
+        ...(placed.length > 0 && { dropsAfter: { revision: plan.revision } }),
+      },
       commands: onEach((site) => returning(site, plan)),
       isOutage,
     },
-    { ...startStep(started, waited, undo), isOutage },
+    { ...startStep(started, waited, undo), isOutage, facts: { staysDown: waited.length === 0 } },
     ...controlPlaneSteps(survey.sites, waited),
     {
       id: 'finish',

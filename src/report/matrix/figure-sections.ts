@@ -18,9 +18,9 @@ export const comparisonSection = ({ baseline, candidate, drills, elsewhere }: Co
     <h2>etcd ${candidate} compared with ${baseline}</h2>
     ${drills.map((drill) => drillTable(drill, baseline, candidate))}
     <p class="hint">
-      Each point is a run. Both releases ran in turn on the same machine. The interval in brackets
-      contains the true difference; all intervals of this page together are wrong at most once in
-      100 pages. ${elsewhere === 0 ? null : `${elsewhere} runs on other machines were left out.`}
+      Each point is a run. Both releases ran in turn on the same machine. The numbers in brackets
+      are confidence intervals: with 99% confidence, all of them contain the true difference.
+      ${elsewhere === 0 ? null : `${elsewhere} runs on other machines were left out.`}
     </p>
   </section>`;
 

@@ -64,7 +64,7 @@ function hero(matrix: Matrix): Safe {
 
 const mostNamed = 3;
 
-/** `partition, kill and 2 more drills with etcd 3.5.35 and 3.7.3: `. */
+/** `Ran partition, kill and 2 more drills with etcd 3.5.35 and 3.7.3. `. */
 function subjectOf(cells: readonly MatrixCell[]): string {
   if (cells.length === 0) return '';
   const drills = [...new Set(cells.map(({ drill }) => drill))];
@@ -74,7 +74,7 @@ function subjectOf(cells: readonly MatrixCell[]): string {
     ...drills.slice(0, mostNamed),
     ...(more > 0 ? [`${more} more ${more === 1 ? 'drill' : 'drills'}`] : []),
   ];
-  return `${listed(named)}${versions.length === 0 ? '' : ` with etcd ${listed(versions)}`}: `;
+  return `Ran ${listed(named)}${versions.length === 0 ? '' : ` with etcd ${listed(versions)}`}. `;
 }
 
 /** A row per drill; the columns are versions, and below each its sizes. */

@@ -62,7 +62,7 @@ function rehearsed({ snapshot, restored }: Rehearsal): string {
     : `restored ${what} on ${amount(restored.members.length, 'member')}`;
 }
 
-function stepsText(steps: readonly Step[]): string {
+export function stepsText(steps: readonly Step[]): string {
   const effects = steps.flatMap(({ name, effect, outcome, skipped }) => {
     if (effect === undefined || skipped !== undefined) return [];
     return outcome === 'done' ? effect : `the step “${name}” did not finish`;

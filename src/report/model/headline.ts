@@ -10,11 +10,12 @@ import { eventsOf, observed, type RecordedRun } from '../../record/journal/recor
 import type { Measurement, Verdict } from '../../record/verdict.ts';
 import { amount, count, duration, sentenceCase } from '../../lib/format.ts';
 import type { ActivitySinceFault } from './activity.ts';
-import { type Changes, changesOf } from './changes.ts';
+import { type Changes, changesOf, stepsText } from './changes.ts';
 import { type Checks, failuresOf } from './checks.ts';
 import { membershipOf } from './membership.ts';
 import { lostByKill, type RunOutcome } from './outcome.ts';
 import { isAboutApplication, isOnlyMeasured } from './probes.ts';
+import type { RepairSummary } from './repair.ts';
 import { representative } from './key-figures.ts';
 
 const mostPhases = 3;
@@ -23,11 +24,31 @@ export interface HeadlineFacts extends Changes {
   readonly outcome: RunOutcome;
   readonly checks: Checks;
   readonly durationMs: number;
+  readonly repair: RepairSummary | null;
   readonly activity: Omit<ActivitySinceFault, 'acknowledgedWrites'>;
 }
 
 /** What the drill did, what happened, and the result, which comes first if the run did not pass. */
 export function headlineOf(facts: HeadlineFacts): string {
+  const { run, repair } = facts;
+  const members = eventsOf(run, 'cluster.started').flatMap((started) => started.members);
+  const names = [...members, ...probesOf(run), ...observed(run, 'client')];
+  return (repair === null ? ofDrill(facts) : ofRepair(facts, repair))
+    .flatMap((one) => (one ? [sentenceCase(withFullStop(one), names)] : []))
+    .join(' ');
+}
+
+/** What a repair did, and what its checks found. */
+function ofRepair(facts: HeadlineFacts, { outage, wasDown }: RepairSummary): string[] {
+  const { outcome, checks, steps } = facts;
+  const done = stepsText(steps.filter((step) => step.outcome === 'done'));
+  const lasted =
+    done && outage?.isOver && !wasDown ? `, with an outage of ${duration(lengthOf(outage))}` : '';
+  const story = [done + lasted, ...checks.own.slice(-1).map(({ summary }) => summary)];
+  return outcome.kind === 'held' ? story : [resultOf(facts), ...story];
+}
+
+function ofDrill(facts: HeadlineFacts): (string | null | undefined)[] {
   const { run, outcome } = facts;
   const { earlierStall } = facts.activity;
   const probes = probesOf(run);
@@ -41,15 +62,9 @@ export function headlineOf(facts: HeadlineFacts): string {
     earlierStall && `before the fault, writes stopped for ${duration(lengthOf(earlierStall))}`,
   ];
   const result = resultOf(facts);
-  const sentences =
-    outcome.kind === 'held'
-      ? [...ofApplication(facts), ...story, result]
-      : [...withApplication(result, facts), failureBefore(facts), ...story];
-  const members = eventsOf(run, 'cluster.started').flatMap((started) => started.members);
-  const names = [...members, ...probes, ...observed(run, 'client')];
-  return sentences
-    .flatMap((one) => (one === undefined ? [] : [sentenceCase(withFullStop(one), names)]))
-    .join(' ');
+  return outcome.kind === 'held'
+    ? [...ofApplication(facts), ...story, result]
+    : [...withApplication(result, facts), failureBefore(facts), ...story];
 }
 
 /** The parts of a control plane that ended, which its kubelet starts again. */
@@ -229,7 +244,7 @@ const measurement = (verdicts: readonly Verdict[], name: string): number | undef
   verdicts.flatMap((verdict) => verdict.measurements).find((m) => m.name === name)?.value;
 
 /** Why the run ended as it did, in one or two sentences. */
-export function resultOf({ outcome, checks: sorted, steps, durationMs }: HeadlineFacts): string {
+function resultOf({ outcome, checks: sorted, steps, durationMs }: HeadlineFacts): string {
   const [reason = 'the reason was not recorded'] = outcome.reasons;
   const step = steps.findLast((one) => one.outcome !== 'done')?.name;
   const where = step === undefined ? '' : ` in “${step}”`;

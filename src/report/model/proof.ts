@@ -5,6 +5,7 @@ import type { RecordedRun } from '../../record/journal/recorded-run.ts';
 import type { Verdict, Violation } from '../../record/verdict.ts';
 import { violationGroups } from './checks.ts';
 import type { RunOutcome } from './outcome.ts';
+import { isAboutApplication } from './probes.ts';
 
 /** The diagram of one violation. */
 export interface Proof {
@@ -12,6 +13,8 @@ export interface Proof {
   readonly id: string;
   /** The check that failed. */
   readonly title: string;
+  /** It is about a probe or a service, and not about etcd. */
+  readonly isOfApplication?: boolean;
   readonly violation: Violation;
   /** How many more violations have the same cause. */
   readonly others: number;
@@ -35,11 +38,13 @@ export function proofsOf(
   outcome: RunOutcome,
 ): Proof[] {
   const violated = verdicts.filter((verdict) => verdict.status === 'violated');
-  const claims = violated.flatMap(({ title, violations }, index) =>
-    violationGroups(violations)
+  const claims = violated.flatMap((verdict, index) =>
+    violationGroups(verdict.violations)
       .slice(0, mostDrawn)
       .map(({ first, others }, nth) => {
-        return { id: `proof-${index + 1}-${nth + 1}`, title, violation: first, others };
+        const id = `proof-${index + 1}-${nth + 1}`;
+        const isOfApplication = isAboutApplication(verdict);
+        return { id, title: verdict.title, isOfApplication, violation: first, others };
       }),
   );
   const all = claims.length === 0 && outcome.kind === 'violated' ? unmet(steps, outcome) : claims;
@@ -57,7 +62,7 @@ export function proofsOf(
   }));
 }
 
-type Claim = Pick<Proof, 'id' | 'title' | 'violation' | 'others'>;
+type Claim = Pick<Proof, 'id' | 'title' | 'isOfApplication' | 'violation' | 'others'>;
 
 /** Something that the drill expected did not happen. */
 function unmet(steps: readonly Step[], { reasons }: RunOutcome): Claim[] {

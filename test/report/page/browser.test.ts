@@ -3,9 +3,11 @@ import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { visible } from '../../../src/lib/format.ts';
 import { renderReport } from '../../../src/report/page/render.ts';
-import { inaccessible, openBrowser, openReport } from '../../fixtures/browser.ts';
+import { inaccessible, openBrowser, openReport, unreadable } from '../../fixtures/browser.ts';
 import { hostile, hostileRun } from '../../fixtures/hostile-run.ts';
 import { partitionRun } from '../../fixtures/recorded-run.ts';
+import { recoveryEvents } from '../../fixtures/recovery-events.ts';
+import { runOf } from '../../fixtures/run-builder.ts';
 import { heldVerdicts, inconclusiveVerdict, violatedVerdict } from '../../fixtures/verdicts.ts';
 
 /** Later rows have the same structure. Skipping them saves half a minute per report. */
@@ -60,6 +62,23 @@ test.each([320, 390, 768, 1280])('fits a screen of %d pixels', async (width) => 
   const report = renderReport(partitionRun({ members: 7 }));
   await using opened = await openReport(browser, report, { viewport: { width, height: 800 } });
   expect(await opened.page.evaluate('document.documentElement.scrollWidth')).toBe(width);
+});
+
+test('a phone shows how long each phase of a recovery took', async () => {
+  const phase = ['Move the old data aside, and the restored data into its place', 0, 1250] as const;
+  const report = renderReport(runOf({ events: recoveryEvents('Restore', 0, [phase]) }));
+  await using opened = await openReport(browser, report, { viewport: { width: 360, height: 800 } });
+  expect(await opened.page.locator('.phases').innerText()).toContain('1.25 s');
+  expect(await unreadable(opened.page, '.phases :is(th, td)')).toEqual([]);
+});
+
+test('print is dark on white even in dark mode, and each chart has a time axis', async () => {
+  await using opened = await openReport(browser, renderReport(held), { colorScheme: 'dark' });
+  const { page } = opened;
+  expect(await page.locator('.chart .axis:visible').count()).toBe(0);
+  await page.emulateMedia({ media: 'print' });
+  expect(await page.evaluate('getComputedStyle(document.body).color')).toBe('rgb(22, 25, 29)');
+  expect(await page.locator('.axis:visible').count()).toBe(await page.locator('.chart').count());
 });
 
 test('a failed check and the headline link to a chart of the proof', async () => {

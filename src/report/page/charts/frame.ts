@@ -76,12 +76,29 @@ export function chart({ axis, backdrop }: Canvas, one: Chart): Safe {
         ${backdrop}${plot}
       </svg>
     </div>
+    ${axisRow(axis)}
     <details>
       <summary>${title} as a table</summary>
       <div class="scroll" tabindex="0" role="region" aria-label="${title}, table">${one.table}</div>
     </details>
   </figure>`;
 }
+
+export const axisRow = ({ ticks, at, durationMs }: TimeAxis): Safe =>
+  html`<div class="axis" aria-hidden="true">
+    <svg class="ticks" height="20">
+      ${ticks.map(
+        ({ t, label }, index) =>
+          html`<text
+            class="tick${index % 2 === 0 ? null : ' minor'}${t > durationMs * 0.97 ? ' last' : null}"
+            x="${at(t)}"
+            y="10"
+            dy=".32em"
+            >${label}</text
+          >`,
+      )}
+    </svg>
+  </div>`;
 
 export function legend(entries: readonly LegendEntry[]): Safe | null {
   if (entries.length === 0) return null;

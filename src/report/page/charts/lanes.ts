@@ -1,6 +1,5 @@
 import { html, type Safe } from '../html.ts';
-import { axisRow } from '../sections/timeline.ts';
-import { timeAxis, canvas, chart, spanTable } from './frame.ts';
+import { axisRow, timeAxis, canvas, chart, spanTable } from './frame.ts';
 
 export interface Lane {
   readonly name: string;

@@ -1,6 +1,6 @@
 import type { Leadership, Role, RoleSpan } from '../../model/leadership.ts';
 import { html, type Safe } from '../html.ts';
-import { type Canvas, chart, legend, type LegendEntry, spanTable } from './frame.ts';
+import { type Canvas, chart, type LegendEntry, spanTable } from './frame.ts';
 
 const lanePx = 26;
 const barPx = 18;
@@ -31,7 +31,7 @@ const legendRoles = [
 
 /** A lane per member, coloured by the role that the member reported, with the term of leaders. */
 export function leadersChart(canvas: Canvas, { lanes, leaders }: Leadership): Safe | null {
-  if (lanes.length === 0) return null;
+  if (lanes.every(({ spans }) => spans.length === 0)) return null;
   const ofCluster = leaders.map(({ leader, term, startMs, endMs }) => ({
     startMs,
     endMs,
@@ -58,10 +58,8 @@ export function leadersChart(canvas: Canvas, { lanes, leaders }: Leadership): Sa
   });
 }
 
-export const roleLegend = ({ lanes }: Leadership): Safe | null => legend(roleEntries(lanes));
-
 /** The roles that occur, in the order of the legend. */
-function roleEntries(lanes: Leadership['lanes']): LegendEntry[] {
+export function roleEntries(lanes: Leadership['lanes']): LegendEntry[] {
   const roles = new Set(lanes.flatMap(({ spans }) => spans.map(({ role }) => role)));
   return legendRoles
     .filter((role) => roles.has(role))

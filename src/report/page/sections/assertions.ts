@@ -1,4 +1,4 @@
-import type { Measurement, Verdict, Violation } from '../../../record/verdict.ts';
+import type { Verdict, Violation } from '../../../record/verdict.ts';
 import { cutText, count, quantity } from '../../../lib/format.ts';
 import { type Look, lookOfVerdict, verdictLook } from '../../looks.ts';
 import type { ReportModel } from '../../model.ts';
@@ -20,6 +20,7 @@ import {
   stackingTable,
   table,
 } from '../html.ts';
+import { sentence } from './hero.ts';
 
 const mostViolations = 20;
 const mostCharacters = 600;
@@ -55,7 +56,7 @@ function stepRows(open: readonly Verdict[], proofs: readonly Proof[]): Safe[] {
       row([
         pill(verdictLook.violated),
         html`<h3>${title}</h3>
-          <p>${cutText(violation.message, mostCharacters)}</p>`,
+          <p>${shortened(violation.message)}</p>`,
       ]),
     );
 }
@@ -65,7 +66,7 @@ function guarantees(general: readonly Verdict[]): Safe | null {
   const rows = general.map(({ status, title, summary }) => [
     pill(verdictLook[status]),
     title,
-    cutText(summary, mostCharacters),
+    shortened(summary),
   ]);
   return html`<details class="guarantees">
     <summary>${generalText(general)}</summary>
@@ -74,6 +75,8 @@ function guarantees(general: readonly Verdict[]): Safe | null {
   </details>`;
 }
 
+const shortened = (text: string): Safe => sentence(cutText(text, mostCharacters));
+
 function pill({ word, mark, tone }: Look): Safe {
   return html`<span class="verdict ${tone}"><span aria-hidden="true">${mark}</span> ${word}</span>`;
 }
@@ -81,16 +84,19 @@ function pill({ word, mark, tone }: Look): Safe {
 const cellsOf = (verdict: Verdict, proofs: readonly Proof[]): Safe[] => [
   pill(lookOfVerdict(verdict)),
   html`<h3>${verdict.title}</h3>
-    ${isRepeated(verdict) ? null : html`<p>${cutText(verdict.summary, mostCharacters)}</p>`}
-    ${measurements(verdict.measurements)}${
+    ${isRepeated(verdict) ? null : html`<p>${shortened(verdict.summary)}</p>`}
+    ${measurements(verdict)}${
       verdict.status === 'violated' ? violationList(verdict.violations, proofs) : null
     }`,
 ];
 
-function measurements(all: readonly Measurement[]): Safe | null {
+function measurements({ measurements: all, status }: Verdict): Safe | null {
   const items = all.map(({ label, value, unit, bound }) => {
     const limit = bound === undefined ? null : html` <span>limit ${quantity(bound, unit)}</span>`;
-    return html`${label} <b>${quantity(value, unit)}</b>${limit}`;
+    const shown = quantity(value, unit);
+    return status === 'violated' && value > (bound ?? Infinity)
+      ? html`${label} <b class="missed">✗ ${shown}</b>${limit}`
+      : html`${label} <b>${shown}</b>${limit}`;
   });
   return list('measurements', items);
 }
@@ -115,6 +121,6 @@ function violationItem({ first, others }: ViolationGroup, proofs: readonly Proof
   const link = proof === undefined ? null : html` <a href="#${proof.id}">See the evidence ↓</a>`;
   const more = others === 0 ? null : ` (and ${count(others)} more like this)`;
   return html`<li>
-    <p>${cutText(first.message, mostCharacters)}${more}${link}</p>
+    <p>${shortened(first.message)}${more}${link}</p>
   </li>`;
 }

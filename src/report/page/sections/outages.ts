@@ -10,7 +10,8 @@ export function outagesSection({ outages, application }: ReportModel): Safe | nu
   return html`<section>
     <h2>What clients noticed</h2>
     <p class="hint">
-      Your users notice the outage of the kind of client that your application has.
+      The length of an outage depends on the client. Read the figure for the kind that your
+      application uses.
     </p>
     <dl class="figures outages">
       ${outages.map(

@@ -68,7 +68,9 @@ function evidence(model: ReportModel, proof: Proof): Safe {
     return html`${intervalDiagram(proof, model.faults)}${operationTable(operations)}
     ${momentList(moments)}`;
   const found = model.powerCuts.find(({ cut }) => cut === powerCut);
-  return found === undefined ? momentsDiagram(model, moments) : copyEvidence(found);
+  return found === undefined
+    ? html`${momentsDiagram(model, proof)}${momentList(moments)}`
+    : copyEvidence(found);
 }
 
 function momentList(moments: NonNullable<Proof['violation']['moments']>): Safe | null {

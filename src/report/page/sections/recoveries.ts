@@ -1,3 +1,4 @@
+import { lengthOf, type Span } from '../../../facts/span.ts';
 import { type Recovery, recoveryTimeMs } from '../../../facts/steps.ts';
 import { duration, moment } from '../../../lib/format.ts';
 import type { ReportModel } from '../../model.ts';
@@ -12,7 +13,7 @@ export function recoveriesSection({ recoveries }: ReportModel): Safe | null {
   </section>`;
 }
 
-const headings = ['Phase', 'Duration', 'Time since the loss'];
+const headings = ['Phase', 'Duration', 'When'];
 
 const states = {
   done: { tone: 'good', text: '✓ service restored' },
@@ -28,42 +29,57 @@ function card(recovery: Recovery): Safe {
   const stateOf = (ending: Recovery['outcome']) =>
     states[ending === 'failed' && failure?.violated === false ? 'abandoned' : ending];
   const state = recovery.isUnseen ? states.unseen : stateOf(outcome);
-  const wholeMs = Math.max(recoveryTimeMs(recovery), 1);
-  const before = { name: 'until it began', startMs: sinceMs, endMs: startMs } as const;
-  const rows = [{ ...before, outcome: 'done' as const }, ...phases].map((phase) =>
-    phaseRow(phase, stateOf(phase.outcome).text, sinceMs, wholeMs),
-  );
+  const before = { name: 'before the recovery began', startMs: sinceMs, endMs: startMs };
+  const rows = phases.map((phase) => ({
+    ...phase,
+    remark: phase.outcome === 'done' ? undefined : stateOf(phase.outcome).text,
+  }));
+  const whole = { startMs: sinceMs, endMs: recovery.endMs };
   return html`<article class="card">
     <h3>${title}</h3>
     <p>
       <span class="verdict ${state.tone}">${state.text}</span> ${duration(recoveryTimeMs(recovery))}
-      after the loss at ${moment(sinceMs)}
+      after the outage began at ${moment(sinceMs)}
     </p>
-    ${scrolling(`Phases: ${title}`, table('phases', headings, rows))}
+    ${phaseTable(`Phases: ${title}`, headings, [before, ...rows], whole)}
   </article>`;
 }
 
-function phaseRow(
-  { name, startMs, endMs, outcome }: Recovery['phases'][number],
-  state: string,
-  sinceMs: number,
-  wholeMs: number,
-): Safe {
-  const percent = (ms: number): string => `${((100 * ms) / wholeMs).toFixed(2)}%`;
-  const failed = outcome === 'done' ? '' : ` (${state})`;
-  return html`<tr>
-    <th scope="row">${name}${failed}</th>
-    <td>${duration(endMs - startMs)}</td>
-    <td class="share">
-      <svg width="100%" height="14" aria-hidden="true">
-        <rect
-          class="phase-bar"
-          x="${percent(startMs - sinceMs)}"
-          width="${percent(endMs - startMs)}"
-          height="100%"
-          rx="2"
-        />
-      </svg>
-    </td>
-  </tr> `;
+interface Phase extends Span {
+  readonly name: string;
+  readonly remark?: string | undefined;
+  readonly isOutage?: boolean;
 }
+
+/** Each phase with its duration, and a bar that shows its place in `whole`. */
+export function phaseTable(
+  label: string,
+  columns: readonly string[],
+  phases: readonly Phase[],
+  whole: Span,
+): Safe {
+  const percent = (ms: number): string =>
+    `${((100 * ms) / Math.max(lengthOf(whole), 1)).toFixed(2)}%`;
+  const rows = phases.map(
+    (phase) =>
+      html`<tr>
+        <th scope="row">${titleOf(phase)}</th>
+        <td>${duration(lengthOf(phase))}</td>
+        <td class="share">
+          <svg width="100%" height="14" aria-hidden="true">
+            <rect
+              class="${phase.isOutage ? 'failed' : 'phase-bar'}"
+              x="${percent(phase.startMs - whole.startMs)}"
+              width="${percent(lengthOf(phase))}"
+              height="100%"
+              rx="2"
+            />
+          </svg>
+        </td>
+      </tr> `,
+  );
+  return scrolling(label, table('phases', columns, rows));
+}
+
+const titleOf = ({ name, remark }: Phase): string =>
+  remark === undefined ? name : `${name} (${remark})`;

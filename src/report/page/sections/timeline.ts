@@ -2,7 +2,7 @@ import { moment } from '../../../lib/format.ts';
 import type { ReportModel } from '../../model.ts';
 import { alertsChart } from '../charts/alerts.ts';
 import { errorsChart } from '../charts/errors.ts';
-import { timeAxis, type TimeAxis, canvas } from '../charts/frame.ts';
+import { axisRow, timeAxis, canvas } from '../charts/frame.ts';
 import { latencyChart } from '../charts/latency.ts';
 import { leadersChart } from '../charts/leaders.ts';
 import { metricChart } from '../charts/metrics.ts';
@@ -44,7 +44,7 @@ export function timelineSection(model: ReportModel): Safe {
     ${axisRow(axis)} ${stepsChart(shared, model)}
     ${probesChart(shared, model.probes)}${leadersChart(shared, leadership)}
     ${alertsChart(shared, model.alerts)}
-    ${hasLoad ? null : html`<p class="empty">There are no operations to show.</p>`}
+    ${hasLoad || model.backup !== null ? null : html`<p class="empty">There are no operations to show.</p>`}
     ${memberOperationsChart(shared, activity)} ${hasLoad ? throughputChart(shared, activity) : null}
     ${latencyChart(shared, activity)} ${errorsChart(shared, activity)}
     ${metrics.map((series) => metricChart(shared, series))} ${axisRow(axis)}
@@ -67,20 +67,3 @@ function violationLinks({ proofs }: ReportModel): Safe | null {
 }
 
 const mostLinks = 5;
-
-export const axisRow = ({ ticks, at, durationMs }: TimeAxis): Safe =>
-  html`<div class="frame axis" aria-hidden="true">
-    <svg class="gutter" height="20"></svg
-    ><svg class="plot" height="20">
-      ${ticks.map(
-        ({ t, label }, index) =>
-          html`<text
-            class="tick${index % 2 === 0 ? null : ' minor'}${t > durationMs * 0.97 ? ' last' : null}"
-            x="${at(t)}"
-            y="10"
-            dy=".32em"
-            >${label}</text
-          >`,
-      )}
-    </svg>
-  </div>`;
