@@ -46,6 +46,8 @@ describe.each(versions)('%s', { timeout: 180_000 }, (version) => {
     globSync(`${version}/${pattern}`, { cwd: released }).map((path) => join(released, path));
   const saved = (pattern: string): string[] =>
     globSync(`${version}/${pattern}`, { cwd: unpacked }).map((path) => join(unpacked, path));
+  // The report of a repair has no operations to check.
+  const drills = (): string[] => saved('results/**/journal.jsonl').map(dirname);
 
   test('its plans, cluster files and application files are accepted', async () => {
     for (const plan of own('gamedays/*.yaml'))
@@ -67,7 +69,7 @@ describe.each(versions)('%s', { timeout: 180_000 }, (version) => {
   });
 
   test('`drill check` finds in its runs what it found then', async () => {
-    for (const folder of saved('**/journal.jsonl').map(dirname)) {
+    for (const folder of drills()) {
       const then = verdictsOf(await readRun(folder));
       const { stdout } = await drillHere(['check', folder, '--json']);
       const now = JSON.parse(stdout) as { verdicts: Verdict[] };
@@ -123,7 +125,7 @@ describe.each(versions)('%s', { timeout: 180_000 }, (version) => {
   });
 
   test('`drill history` prints every operation of its runs', async () => {
-    for (const folder of saved('**/journal.jsonl').map(dirname)) {
+    for (const folder of drills()) {
       const { history } = await readRun(folder);
       const { stdout } = await drillHere(['history', folder]);
       const operations = linesOf(stdout).filter((line) => 'startMs' in JSON.parse(line));
