@@ -54,7 +54,7 @@ spec:
             seccompProfile: { type: RuntimeDefault }
           containers:
             - name: drill
-              image: registry.example.com/etcd-drill:0.4.0 # `npm run image` builds it
+              image: registry.example.com/etcd-drill:1.0.0 # `npm run image` builds it
               command:
                 - sh
                 - -ec

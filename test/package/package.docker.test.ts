@@ -1,11 +1,13 @@
 import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { execa } from 'execa';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { RunJson } from '../../src/report/formats/run-json.ts';
 import { endingWithReasons } from '../fixtures/drill.ts';
 import { passedUnlessStalled } from '../fixtures/passed-unless-stalled.ts';
+import { temporaryFolder } from '../fixtures/snapshots.ts';
 
 /** The package as its users get it: packed, and installed in a CommonJS project of their own. */
 let project: string;
@@ -31,14 +33,29 @@ test('runs the scenario that `drill init` writes', async () => {
   expect(created.stdout.split('\n').at(-1)).toBe(
     'Run your scenario:  npx drill run drills/follower-cut-off.mts',
   );
-  const run = await inProject('npx', 'drill', 'run', 'follower-cut-off');
-  const [path = ''] = globSync(join(project, 'reports/*/run.json'));
+  await expectToPass(project, 'follower-cut-off');
+});
+
+test('runs a built-in drill', { tags: ['long'] }, () => expectToPass(project, 'partition'));
+
+// npm clones the last commit, so this test does not see other changes.
+test('installs from the Git address, too', { tags: ['long'], timeout: 600_000 }, async () => {
+  using folder = temporaryFolder();
+  const address = `git+${pathToFileURL(process.cwd()).href}`;
+  await execa('npm', ['init', '-y'], { cwd: folder.path });
+  await execa('npm', ['install', '--no-audit', '--no-fund', address], { cwd: folder.path });
+  await expectToPass(folder.path, 'partition');
+});
+
+async function expectToPass(cwd: string, drill: string): Promise<void> {
+  const run = await execa('npx', ['--no', 'drill', 'run', drill], { cwd, reject: false });
+  const [path = ''] = globSync(join(cwd, `reports/${drill}-*/run.json`));
   expect(path, run.stderr).not.toBe('');
   const json = JSON.parse(readFileSync(path, 'utf8')) as RunJson;
   expect(passedUnlessStalled(json), endingWithReasons(run.stdout)).toBe(true);
   expect(run.stdout).toContain(json.outcome === 'held' ? 'PASSED' : 'INCONCLUSIVE');
   expect(run.exitCode).toBe(json.outcome === 'held' ? 0 : 2);
-});
+}
 
 test('has types for the settings that `tsc --init` writes', async () => {
   const tsc = join(import.meta.dirname, '../../node_modules/typescript/bin/tsc');
