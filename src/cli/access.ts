@@ -128,16 +128,11 @@ export function tlsPaths(given: AccessFlags, env: NodeJS.ProcessEnv): ClusterFil
     : undefined;
 }
 
-/** The password is never a flag: every user of the machine can read the command line. */
 export function readCredentials(
   { user, 'password-file': file }: AccessFlags,
   env: NodeJS.ProcessEnv,
 ): EtcdTarget['credentials'] {
-  const colon = user?.indexOf(':') ?? -1;
-  if (colon >= 0)
-    throw new DrillError(
-      `\`--user ${user?.slice(0, colon)}:…\` contains a password, which every user of this machine can read in the process list. Set ETCDCTL_PASSWORD or use \`--password-file\`.`,
-    );
+  refusePasswordIn(user);
   // etcdctl accepts `name:password` here.
   const [, usual, own] = /^([^:]+)(?::(.*))?$/s.exec(env['ETCDCTL_USER'] ?? '') ?? [];
   const name = user ?? usual;
@@ -154,6 +149,14 @@ export function readCredentials(
       `${user === undefined ? `\`ETCDCTL_USER=${name}\`` : `\`--user ${name}\``} needs a password: set ETCDCTL_PASSWORD or use \`--password-file\`.`,
     );
   return { user: name, password: () => password };
+}
+
+/** The password is never a flag: every user of the machine can read the command line. */
+export function refusePasswordIn(user: string | undefined): void {
+  if (!user?.includes(':')) return;
+  throw new DrillError(
+    `\`--user ${user.split(':')[0]}:…\` contains a password, which every user of this machine can read in the process list. Set ETCDCTL_PASSWORD or use \`--password-file\`.`,
+  );
 }
 
 interface FileSetting {

@@ -98,7 +98,7 @@ export default command({
       throw new DrillError(
         `The prefix ${visible(given.prefix)} has bytes that are not UTF-8. Name only the part before them.`,
       );
-    if (given.yes) requireClusterFile('recover --yes', given);
+    if (given.yes) requireClusterFile('recover --yes', flags, given);
     const named = await readNamed(given, process.env);
     const login = loginOf(named.flags, process.env, named.tls);
     const target = await chosen(named.targets, given);

@@ -51,13 +51,31 @@ describe('repairs and faults', () => {
     'fault inject kill',
     'fault heal --all',
   ])('`%s` needs a file, and prints the command that saves it', async (words) => {
-    const cluster = ['--on', 'k8s:shop/etcd', '--context', 'my prod', '--user', 'root'];
-    const { exitCode, stderr } = await drillHere([...words.split(' '), ...cluster]);
-    expect(stderr.split('\n').slice(1)).toEqual([
+    const flags = Object.entries({ '--context': 'my prod', '--user': 'root' });
+    const start = (on: string, given: typeof flags) =>
+      drillHere([...words.split(' '), '--on', on, ...given.flat()]);
+    const { exitCode, stderr } = await start('k8s:shop/etcd', flags);
+    const [, save, again = ''] = stderr.split('\n');
+    expect(save).toBe(
       "  drill attach k8s:shop/etcd --context 'my prod' --user root --save cluster.yaml",
-      'Then run the command again with `--on cluster.yaml` instead of `--on k8s:shop/etcd`.',
-    ]);
+    );
+    expect(again).toMatch(
+      /^Then run the command again with `--on cluster.yaml` instead of `--on k8s:shop\/etcd`, and without `--context`/,
+    );
     expect(exitCode).toBe(3);
+
+    // Whoever follows the advice gets as far as the files.
+    vi.stubEnv('DRILL_PASSWORD', 'secret');
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const kept = flags.filter(([name]) => !again.includes(`\`${name}\``));
+    const followed = await start(written(folder.path, 'membres: []', 'cluster.yaml'), kept);
+    expect(followed.stderr).toMatch(/cluster has no field `membres`|Could not open the snapshot/);
+  });
+
+  test('the refusal does not repeat a password in `--user`', async () => {
+    const { stderr } = await drillHere('replace m3 --on ssh:a,b,c --user root:secret'.split(' '));
+    expect(stderr).toContain('`--user root:…` contains a password');
+    expect(stderr).not.toContain('secret');
   });
 
   test('a file with the name of a cluster opens, and advice names no file that exists', async () => {

@@ -2,7 +2,8 @@ import { existsSync } from 'node:fs';
 import type { RepairFile } from '../../diagnosis/down/repair-commands.ts';
 import { quoted } from '../../lib/advice.ts';
 import { DrillError } from '../../lib/errors.ts';
-import { accessFlags } from '../access.ts';
+import { listed } from '../../lib/listed.ts';
+import { accessFlags, refusePasswordIn } from '../access.ts';
 import { type FlagTable, readFlags } from '../flags.ts';
 import { commandAsStarted } from '../screen.ts';
 import { directCluster } from './direct-cluster.ts';
@@ -21,6 +22,7 @@ export function fileToSave(
   given: ClusterFlags,
   env: NodeJS.ProcessEnv,
 ): Required<RepairFile> {
+  refusePasswordIn(given.user);
   const clusterFile = unusedName();
   const access = flagWords(given, ['context', ...accessNames]);
   const attach = ['drill', 'attach', ...naming, ...access, '--save', clusterFile];
@@ -45,26 +47,35 @@ function exportPassword(given: ClusterFlags, env: NodeJS.ProcessEnv): string[] {
   return env['ETCDCTL_USER']?.includes(':') ? ['export DRILL_PASSWORD="${ETCDCTL_USER#*:}"'] : [];
 }
 
-/** Throws if `--on` names no file, but a cluster. `command` changes that cluster. */
-export function requireClusterFile(command: string, given: ClusterFlags): void {
+/** Throws if `--on` names no file, but a cluster. `command` changes that cluster, and has the flags in `table`. */
+export function requireClusterFile(command: string, table: FlagTable, given: ClusterFlags): void {
   if (given.on === undefined) return;
   const { clusterFile, saveCommands } = fileForRepairs(given.on, given, process.env);
   if (saveCommands === undefined) return;
+  const leftOut = onlyForAttach(table, given).map((name) => `\`--${name}\``);
+  const without = leftOut.length === 0 ? '' : `, and without ${listed(leftOut)}`;
   throw new DrillError(
     [
       `\`${command}\` changes the cluster, so it needs a cluster file, which records exactly which cluster you mean. Save one:`,
       ...saveCommands.map((each) => `  ${commandAsStarted(each)}`),
-      `Then run the command again with \`--on ${clusterFile}\` instead of \`--on ${given.on}\`.`,
+      `Then run the command again with \`--on ${clusterFile}\` instead of \`--on ${given.on}\`${without}.`,
     ].join('\n'),
   );
 }
 
-/** The same for the words of a command. They may have the access flags of `diagnose`, which belong to `attach` here. */
+/** The given flags that the command refuses beside a cluster file. */
+const onlyForAttach = (table: FlagTable, given: ClusterFlags): string[] =>
+  [...Object.keys(podFlags), ...Object.keys(accessFlags).filter((name) => !(name in table))].filter(
+    (name) => given[name as keyof ClusterFlags],
+  );
+
+/** `requireClusterFile` for the words of a command. They may have the access flags of `diagnose`, which belong to `attach` here. */
 export function refuseDirectCluster(
   command: string,
   table: FlagTable,
   words: readonly string[],
 ): void {
   if (!words.some((word) => directCluster(word.replace(/^--on=/, '')))) return;
-  requireClusterFile(command, readFlags(command, { ...table, ...podFlags, ...accessFlags }, words));
+  const given = readFlags(command, { ...table, ...podFlags, ...accessFlags }, words);
+  requireClusterFile(command, table, given);
 }
