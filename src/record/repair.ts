@@ -8,7 +8,12 @@ const position = z.object({ revision: z.int(), clusterId: z.string().optional() 
 const repairFacts = z
   .object({
     /** What was restored. Only a manifest tells when it was taken. */
-    backup: z.object({ path: z.string(), takenAt: z.iso.datetime().optional() }),
+    backup: z.object({
+      path: z.string(),
+      takenAt: z.iso.datetime().optional(),
+      /** The revision of a rescued backup. Then `takenAt` is the time of the rescue. */
+      rescuedUpTo: z.int().optional(),
+    }),
     /** The cluster had no leader before the repair. */
     wasDown: z.boolean(),
     /** It started too few members for a quorum, or the old cluster had none. */

@@ -58,9 +58,22 @@ test('an interrupted restore says that the cluster may be down, and how to go on
   expect(shown).not.toContain('Dropped');
 });
 
+const clusterId = '8f2a2ec5c0087dcb';
+
 test.for<[string, RepairFacts, string]>([
   ['Dropped', { replaced: { revision: 900, clusterId: 'c2' } }, 'All data of the cluster c2'],
-  ['Dropped', { dropsAfter: { revision: 263 } }, 'drill found no write since the backup'],
+  ['Dropped', { replaced: { revision: 251, clusterId } }, 'drill found no write since the backup'],
+  [
+    'Dropped',
+    { replaced: { revision: 40, clusterId } },
+    'The cluster was at revision 40, behind the backup. If it had lost its data, the writes that it took since then are dropped.',
+  ],
+  ['Dropped', { dropsAfter: { revision: 251 } }, 'drill could not count them'],
+  [
+    'Backup',
+    { backup: { path: 'a.db', takenAt: '2027-01-10T07:17:02Z', rescuedUpTo: 251 } },
+    'a.db, rescued at 2027-01-10 07:17:02 UTC, with the data up to revision 251.',
+  ],
   ['Outage', { wasDown: true }, 'The cluster was already down'],
   ['Outage', { staysDown: true }, 'The cluster may still be down'],
   ['Backup', { backup: { path: 'a.db' } }, 'its age is unknown'],

@@ -93,6 +93,10 @@ export const isWhole = (manifest: Manifest): boolean => {
 export const isPointInTime = ({ rescued, replayed }: Manifest): boolean =>
   rescued?.isPointInTime === true || replayed !== undefined;
 
+/** Whether `takenAt` is the time of a rescue, which says nothing about the age of the data. */
+export const isRescued = ({ rescued, replayed }: Manifest): boolean =>
+  rescued !== undefined && replayed === undefined;
+
 /** A backup keeps its manifest when it is packed. */
 export function manifestPath(backup: string): string {
   const { suffix = '' } = packers.find((each) => backup.endsWith(`.db${each.suffix}`)) ?? {};

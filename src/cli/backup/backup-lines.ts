@@ -2,7 +2,7 @@ import { basename } from 'node:path';
 import type { Alarm } from '../../etcd/admin-answers.ts';
 import { becauseOf } from '../../backup/rescue/judge/doubt.ts';
 import type { DataComparison } from '../../backup/take/compare-data.ts';
-import type { Manifest } from '../../backup/take/manifest.ts';
+import { isRescued, type Manifest } from '../../backup/take/manifest.ts';
 import { listed } from '../../lib/listed.ts';
 import { amount } from '../../lib/format.ts';
 
@@ -72,6 +72,16 @@ export function sizeText(bytes: number): string {
   if (bytes < 1 << 30) return `${(bytes / (1 << 20)).toFixed(1)} MiB`;
   return `${(bytes / (1 << 30)).toFixed(2)} GiB`;
 }
+
+/** How recent the data of a backup is: `taken 2027-01-10T07:17:02.011Z, 5 minutes old` */
+export const takenText = (manifest: Manifest): string =>
+  `${isRescued(manifest) ? 'rescued at' : 'taken'} ${manifest.takenAt}, ${recencyText(manifest)}`;
+
+/** The age of a backup, or the revision of a rescued one. */
+export const recencyText = (manifest: Manifest): string =>
+  isRescued(manifest)
+    ? `with the data up to revision ${manifest.revision}`
+    : ageText(Date.now() - Date.parse(manifest.takenAt));
 
 export function ageText(ms: number): string {
   const minutes = Math.floor(ms / 60_000);

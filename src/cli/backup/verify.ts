@@ -9,7 +9,7 @@ import { exitCode } from '../../lib/errors.ts';
 import { amount } from '../../lib/format.ts';
 import { print, say } from '../screen.ts';
 import { skipHashCheck } from '../restore/restore-flags.ts';
-import { ageText, alarmText, backupLine, sizeText } from './backup-lines.ts';
+import { alarmText, backupLine, sizeText, takenText } from './backup-lines.ts';
 import { flawsOf } from './flaws.ts';
 import { kubernetesLines } from './kubernetes-lines.ts';
 import type { MomentFlags } from './moment-flags.ts';
@@ -91,12 +91,11 @@ export function verifiedLines({ summary, manifest }: VerifiedBackup): string[] {
       '  no manifest: its age, and the revision of the cluster at that time, are unknown',
       ...flaws,
     ];
-  const ageMs = Date.now() - Date.parse(manifest.takenAt);
   return [
     ...whole,
     // Old manifests have no alarms, but the file does.
     `  ${backupLine({ ...manifest, alarms: [...summary.alarms] })}`,
-    `  taken ${manifest.takenAt}, ${ageText(ageMs)}; matches its manifest`,
+    `  ${takenText(manifest)}; matches its manifest`,
     ...flaws,
   ];
 }

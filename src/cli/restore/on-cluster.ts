@@ -4,6 +4,7 @@ import { momentsIn } from '../../backup/continuous/files/change-file.ts';
 import { backupPath, standardInput } from '../../backup/packed/snapshot-source.ts';
 import { peekSnapshot } from '../../backup/snapshot/open-snapshot.ts';
 import { backupsIfAny } from '../../backup/take/backup-folder.ts';
+import { isRescued } from '../../backup/take/manifest.ts';
 import { openBackup } from '../../backup/take/open-backup.ts';
 import { type VerifiedBackup, verifyBackup } from '../../backup/take/verify-backup.ts';
 import { formatDuration } from '../../lib/duration.ts';
@@ -25,7 +26,7 @@ import { restoreSteps } from '../../repair/restore/restore-steps.ts';
 import type { Restore } from '../../repair/restore/shared-steps.ts';
 import type { Plan } from '../../repair/restore/state.ts';
 import { isDown, requireReach, type Survey } from '../../repair/restore/survey.ts';
-import { ageText } from '../backup/backup-lines.ts';
+import { recencyText } from '../backup/backup-lines.ts';
 import { commandLine } from '../command-line.ts';
 import { performRepair, type Prepared, preparing } from '../repair.ts';
 import { print, say, screen, warnings } from '../screen.ts';
@@ -185,7 +186,7 @@ async function choose(
 }
 
 const backupText = ({ summary, manifest }: VerifiedBackup): string =>
-  `${amount(summary.keys, 'key')}, ${manifest ? ageText(Date.now() - Date.parse(manifest.takenAt)) : 'of unknown age'}`;
+  `${amount(summary.keys, 'key')}, ${manifest ? recencyText(manifest) : 'of unknown age'}`;
 
 async function perform(
   restore: Restore,
@@ -193,6 +194,7 @@ async function perform(
   flags: RestoreFlags,
 ): Promise<number> {
   const { plan, backup, survey, version } = restore;
+  const { manifest } = backup;
   const notices = [
     ...memberWarnings(restore),
     ...(restore.isVerified ? ((await restore.verification).warnings ?? []) : []),
@@ -208,7 +210,11 @@ async function perform(
       parameters: { backup: backup.summary.path, id: plan.id, revision: plan.revision },
       notices,
       facts: {
-        backup: { path: backup.summary.path, takenAt: backup.manifest?.takenAt },
+        backup: {
+          path: backup.summary.path,
+          takenAt: manifest?.takenAt,
+          ...(manifest && isRescued(manifest) && { rescuedUpTo: manifest.revision }),
+        },
         wasDown: isDown(survey),
         undo: undoCommand(flags, plan, false),
       },

@@ -11,7 +11,7 @@ import { canBump } from '../../etcd/restore-tool.ts';
 import { quoted } from '../../lib/advice.ts';
 import { amount, visible } from '../../lib/format.ts';
 import { listed } from '../../lib/listed.ts';
-import { ageText, sizeText } from '../backup/backup-lines.ts';
+import { sizeText, takenText } from '../backup/backup-lines.ts';
 import { flawsOf } from '../backup/flaws.ts';
 import { kubernetesLines } from '../backup/kubernetes-lines.ts';
 import { rawRisks } from '../backup/verify.ts';
@@ -178,9 +178,8 @@ export function inheritedLines({ alarms, authEnabled }: SettledRestore['summary'
 function originLines(manifest: SettledRestore['manifest']): string[] {
   if (manifest === undefined)
     return ['  no manifest: when it was taken is unknown, and later writes are lost'];
-  const age = ageText(Date.now() - Date.parse(manifest.takenAt));
   return [
-    `  taken ${manifest.takenAt}, ${age}: later writes are lost${manifest.survivor ? ', and perhaps the last ones before, because no leader confirmed its data' : ''}`,
+    `  ${takenText(manifest)}: later writes are lost${manifest.survivor ? ', and perhaps the last ones before, because no leader confirmed its data' : ''}`,
     ...silentLines(manifest.silentMembers ?? []),
   ];
 }

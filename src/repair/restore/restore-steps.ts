@@ -1,4 +1,5 @@
 import { restoredIds } from '../../backup/restore/running-members.ts';
+import { isRescued, type Manifest } from '../../backup/take/manifest.ts';
 import type { StatusAnswer } from '../../etcd/locate-member.ts';
 import { DrillError, exitCode } from '../../lib/errors.ts';
 import { instant } from '../../lib/format.ts';
@@ -104,11 +105,10 @@ function startStep(members: readonly Site[], { plan, backup, access, lock }: Res
       exitCode.violated,
     );
   };
-  const when = backup.manifest ? ` of ${instant(backup.manifest.takenAt)}` : '';
   return {
     id: 'start',
     title: `Start ${nameList(members)}, from revision ${plan.revision}`,
-    effect: `${nameList(members)} started from the backup${when}`,
+    effect: `${nameList(members)} started from ${sourceText(backup.manifest)}`,
     commands: members.map(({ host }) => [
       underLock(lock, host, requireLiveData(host.member)),
       host.start,
@@ -117,6 +117,14 @@ function startStep(members: readonly Site[], { plan, backup, access, lock }: Res
     client: { perform, script: access.file ? [] : awaitRunning(members) },
     isOutage: true,
   };
+}
+
+function sourceText(manifest: Manifest | undefined): string {
+  if (manifest === undefined) return 'the backup';
+  const when = instant(manifest.takenAt);
+  return isRescued(manifest)
+    ? `the data up to revision ${manifest.revision}, rescued at ${when}`
+    : `the backup of ${when}`;
 }
 
 const finishStep = (members: readonly Site[], { plan, survey, access, lock }: Restore): Step => ({

@@ -28,13 +28,21 @@ interface Words {
   readonly aside: string;
   /** Writes since then are dropped. */
   readonly since?: string;
+  /** It drops data of the cluster that drill restored, so it needs no cluster id to count. */
+  readonly isUndo?: true;
 }
 
 const wordsByCommand = new Map<string, Words>([
   ['restore', { done: 'Restored', aside: 'Old data', since: 'the backup' }],
   [
     'restore --undo',
-    { done: 'Restore undone', backup: 'Restore of', aside: 'Restored data', since: 'the restore' },
+    {
+      done: 'Restore undone',
+      backup: 'Restore of',
+      aside: 'Restored data',
+      since: 'the restore',
+      isUndo: true,
+    },
   ],
   ['replace', { done: 'Replaced', aside: 'Old data' }],
 ]);
@@ -79,8 +87,10 @@ function lookOf({ kind }: RunOutcome, { ifUnfinished }: RepairFacts, { done }: W
 
 function backupText({ backup }: RepairFacts, { parameters, startedAt }: Header) {
   if (backup === undefined) return textIn(parameters['backup']);
-  const { path, takenAt } = backup;
+  const { path, takenAt, rescuedUpTo } = backup;
   if (takenAt === undefined) return `${path}. It has no manifest, so its age is unknown.`;
+  if (rescuedUpTo !== undefined)
+    return `${path}, rescued at ${instant(takenAt)}, with the data up to revision ${rescuedUpTo}.`;
   const ageMs = Math.max(0, Date.parse(startedAt) - Date.parse(takenAt));
   return `${path}, taken ${instant(takenAt)}, ${duration(ageMs)} before this restore.`;
 }
@@ -117,16 +127,19 @@ function withoutOutage(
   return `None. drill stopped only ${member}, which ${vote}.`;
 }
 
-function droppedText({ dropsAfter, replaced, aside = [] }: RepairFacts, { since }: Words) {
+function droppedText({ dropsAfter, replaced, aside = [] }: RepairFacts, { since, isUndo }: Words) {
   if (since === undefined)
     return 'Only the member’s own copy of the data. The other members keep theirs.';
   if (dropsAfter === undefined) return 'Nothing. No member had used the restored data.';
-  if (replaced === undefined || aside.length === 0)
+  // A backup without a manifest does not tell its cluster.
+  const clusterId = isUndo ? replaced?.clusterId : dropsAfter.clusterId;
+  if (replaced === undefined || clusterId === undefined || aside.length === 0)
     return `Every write since ${since}. drill could not count them.`;
-  const { clusterId = replaced.clusterId } = dropsAfter;
   if (clusterId !== replaced.clusterId)
     return `All data of the cluster ${replaced.clusterId}, at revision ${replaced.revision}. The backup is of another cluster, or of this one before an earlier restore.`;
   const writes = replaced.revision - dropsAfter.revision;
+  if (writes < 0)
+    return `The cluster was at revision ${replaced.revision}, behind ${since}. If it had lost its data, the writes that it took since then are dropped.`;
   return writes > 0
     ? `${amount(writes, 'write')} since ${since}, plus any that clients sent just before the members stopped.`
     : `drill found no write since ${since}. If clients wrote just before the members stopped, those writes are dropped.`;

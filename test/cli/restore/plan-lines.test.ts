@@ -249,3 +249,14 @@ test.for([
     );
   },
 );
+
+test('gives no age for a rescued backup, but for a moment that was replayed onto one', () => {
+  const rescued = { ...manifest, rescued: { logs: ['m1'], lastEntry: 9, doubts: [] } };
+  expect(planLines({ plan, summary, manifest: rescued, probed: [] }, flags)).toContain(
+    `  rescued at 2026-01-14T09:30:00.000Z, with the data up to revision ${manifest.revision}: later writes are lost`,
+  );
+  const moment = { ...rescued, replayed: { file: manifest.file, sha256: manifest.sha256 } };
+  expect(planLines({ plan, summary, manifest: moment, probed: [] }, flags)).toContainEqual(
+    expect.stringMatching(/^ {2}taken 2026-01-14T09:30:00\.000Z, .* old:/),
+  );
+});
