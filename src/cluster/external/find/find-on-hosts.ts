@@ -1,5 +1,5 @@
-import { readTlsOfAny } from '../cluster-file.ts';
-import { chooseMember, describeHostMembers } from '../describe/describe-member.ts';
+import { type ClusterFile, readTlsOfAny } from '../cluster-file.ts';
+import { chooseMember, describeHostMembers, portsOf } from '../describe/describe-member.ts';
 import { chooseEtcd, clientFilesOf, clientUrlsOf, findHostEtcds } from '../host-etcd.ts';
 import type { HostEtcd } from '../host-process.ts';
 import type { MemberLocation } from '../identify-members.ts';
@@ -16,15 +16,14 @@ import type { Found, GivenAccess } from './found.ts';
 interface OnHost {
   readonly host: string;
   readonly urls: readonly string[];
+  /** The client port that it listens on, perhaps only on loopback. */
+  readonly port?: string | undefined;
   readonly files: ReturnType<typeof clientFilesOf>;
 }
 
 /** Finds the member on each host, whether or not it runs. Uses the certificates of the first, unless others are given. */
 export async function findOnHosts(hosts: readonly string[], given: GivenAccess): Promise<Found> {
-  const read = await Promise.all(hosts.map(readHost));
-  const first = read.find((each) => 'urls' in each);
-  if (first === undefined)
-    throw read.find((each) => 'error' in each)?.error ?? new DrillError('No host is named.');
+  const { read, first } = await readHosts(hosts);
   const found = await Promise.all(
     read.map(async (each) => ('urls' in each ? each : like(first, each))),
   );
@@ -39,6 +38,24 @@ export async function findOnHosts(hosts: readonly string[], given: GivenAccess):
     }),
   );
   return { places, ...(tls && { tls }) };
+}
+
+/** The members on these hosts, for work in a shell there. An endpoint only tells the etcds of one host apart. */
+export async function membersOnHosts(hosts: readonly string[]): Promise<ClusterFile['members']> {
+  const { read } = await readHosts(hosts);
+  return read.map((each) => ({
+    host: each.host,
+    ...('port' in each && { endpoint: `localhost:${each.port}` }),
+  }));
+}
+
+/** Throws if no host can be read. */
+async function readHosts(hosts: readonly string[]) {
+  const read = await Promise.all(hosts.map(readHost));
+  const first = read.find((each) => 'urls' in each);
+  if (first === undefined)
+    throw read.find((each) => 'error' in each)?.error ?? new DrillError('No host is named.');
+  return { read, first };
 }
 
 /** Only `--insecure-skip-tls-verify` holds beside the certificates of a host. */
@@ -61,7 +78,7 @@ async function readHost(text: string): Promise<OnHost | { host: string; error: D
   const { files, ...etcd } = await etcdOn(session, host, which);
   const urls = clientUrlsOf(etcd, await addressOfHost(host));
   if (urls.length === 0) await refuseStray(session, host, which);
-  return { host, urls, files };
+  return { host, urls, port: portsOf(etcd.invocation)[0], files };
 }
 
 /** An etcd that listens only on loopback may be a stray one, beside a member that is down. */
