@@ -27,3 +27,7 @@ test('a host that cannot be reached is mistyped only if every member answers els
     'Could not resolve etdc-3.',
   );
 });
+
+test('a host that cannot be reached is not called mistyped if no member tells the member list', () => {
+  expect(checkNames({ ...answering(), silent: [unreachable] }, 1)).toBeUndefined();
+});

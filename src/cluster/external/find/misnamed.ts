@@ -1,4 +1,4 @@
-import type { Attendance } from '../read-attendance.ts';
+import { type Attendance, listedIn } from '../read-attendance.ts';
 
 /** Whether the places include one that is no member of the cluster: a mistyped name, or a member of another cluster. */
 export function isMisnamed(attendance: Attendance): boolean {
@@ -11,8 +11,11 @@ export function isMisnamed(attendance: Attendance): boolean {
 }
 
 /** Why a machine cannot be read, if every member answers elsewhere. */
-export function whyMistyped({ answers, silent }: Attendance): string | undefined {
-  const listed = answers.find((each) => each.listed.length > 0)?.listed;
-  const isWhole = listed?.every(({ id }) => answers.some(({ status }) => status.memberId === id));
+export function whyMistyped(attendance: Attendance): string | undefined {
+  const { answers, silent } = attendance;
+  const listed = listedIn(attendance);
+  const isWhole =
+    listed.length > 0 &&
+    listed.every(({ id }) => answers.some(({ status }) => status.memberId === id));
   return isWhole ? silent.find(({ machine }) => machine.unseen)?.machine.unseen : undefined;
 }
