@@ -18,7 +18,7 @@ import { type CellEnd, runCell } from '../run/run-cell.ts';
 import { timesOf } from './disturbances.ts';
 import { recoversWithinMs, type StageEnd, stageState } from './judge-stage.ts';
 import { current, type Venue } from './place.ts';
-import type { Stage } from './plan.ts';
+import { type Stage, startsCluster } from './plan.ts';
 import { problemWith } from './resolve-drill.ts';
 import { wordsOf } from './stage-words.ts';
 
@@ -39,7 +39,10 @@ export async function performStage(
   /** The time of the day for each time of the run. */
   const dayMs = new Map<number, number>();
   const events: JournalEvent[] = [];
-  const end = await runCell(words, process.env, stop, (event, agoMs) => {
+  // This machine may be a host of the external cluster.
+  const isBeside = !place.isOwn && startsCluster(stage);
+  const env = isBeside ? { ...process.env, DRILL_NO_SETUP: '1' } : process.env;
+  const end = await runCell(words, env, stop, (event, agoMs) => {
     if (!dayMs.has(event.t)) dayMs.set(event.t, place.nowMs() - agoMs);
     if (isInjection(event) && !events.some(isInjection)) place.print(faultBegins(stage));
     events.push(event);

@@ -223,3 +223,7 @@ export function slugOf(name: string): string {
   const hash = createHash('sha256').update(name).digest('hex').slice(0, 8);
   return `${slug.slice(0, longestSlug)}-${hash}`.replaceAll(/-+/g, '-');
 }
+
+/** Whether a stage starts a cluster of its own, and so needs a Docker Engine. */
+export const startsCluster = ({ rehearse, exercise }: Stage): boolean =>
+  (rehearse ?? exercise) !== undefined;

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { readClusterFile } from '../cluster/external/cluster-file.ts';
 import { identifyMembers } from '../cluster/external/identify-members.ts';
+import { connectEngine } from '../docker/connect-engine.ts';
 import { advice } from '../lib/advice.ts';
 import { DrillError, exitCode, messageOf } from '../lib/errors.ts';
 import { drillVersion } from '../lib/version.ts';
@@ -16,7 +17,14 @@ import { notify } from './notify.ts';
 import { openPage } from './open-page.ts';
 import { performStage } from './perform-stage.ts';
 import { factsOf } from './place.ts';
-import { conditionTitle, type Plan, slugOf, type Stage, stageTitle } from './plan.ts';
+import {
+  conditionTitle,
+  type Plan,
+  slugOf,
+  type Stage,
+  stageTitle,
+  startsCluster,
+} from './plan.ts';
 import { removePractice, startPractice } from './practice-cluster.ts';
 import { lagOf } from './prometheus/lag.ts';
 import { wasBlind } from './prometheus/was-blind.ts';
@@ -120,6 +128,8 @@ export async function runGameDay(
     page = pages.use(await openPage({ ...shown, stop: stop.signal }));
     const { cluster } = plan;
     const isOwn = typeof cluster !== 'string';
+    // No stage installs Docker beside an external cluster, so the day asks before it breaks anything.
+    if (!isOwn && plan.stages.some(startsCluster)) await connectEngine({ env: process.env });
     const path = isOwn ? await startPractice(cluster, folder, stop.signal, removeAtEnd) : cluster;
     const members = await identifyMembers(await readClusterFile(path, process.env));
     const targets = members.map(({ target }) => target);

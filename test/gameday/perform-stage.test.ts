@@ -106,6 +106,23 @@ test.for([
   });
 });
 
+test.for([
+  [false, 'DRILL_NO_SETUP=1'],
+  [true, 'DRILL_NO_SETUP='],
+] as const)(
+  'an exercise may set up Docker only on a day with its own cluster (%s)',
+  async ([isOwn, result]) => {
+    using folder = temporaryFolder();
+    withoutDocker(folder.path);
+    vi.stubEnv('DRILL_NO_SETUP', '');
+    const program = "console.log('DRILL_NO_SETUP=' + process.env.DRILL_NO_SETUP)";
+    process.argv = process.argv.with(1, written(folder.path, program, 'drill.cjs'));
+    const place = { ...placeIn(folder.path), isOwn };
+    const { signal } = new AbortController();
+    expect(await performStage({ exercise: 'x' }, place, signal)).toMatchObject({ result });
+  },
+);
+
 /** Of a cluster with five members. */
 function placeIn(folder: string): Venue {
   const cluster = join(folder, 'staging.yaml');

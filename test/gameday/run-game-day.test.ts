@@ -144,3 +144,17 @@ test('only its user can open the folder of a day on an external cluster', async 
   const [name = ''] = readdirSync(folder.path);
   expect(statSync(join(folder.path, name)).mode & 0o777).toBe(0o700);
 });
+
+test.for([
+  [{ rehearse: 'backups' }, 'none.sock does not answer'],
+  [{ exercise: 'lost-quorum' }, 'none.sock does not answer'],
+  [{ pause: 'Look' }, 'missing.yaml'],
+] as const)('without an engine, an external day with %j ends at "%s"', async ([stage, reason]) => {
+  using folder = temporaryFolder();
+  vi.stubEnv('DOCKER_HOST', `unix://${folder.path}/none.sock`);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const cluster = join(folder.path, 'missing.yaml');
+  const day = await run({ cluster, backup: false, stages: [stage] }, folder.path);
+  expect(day.state).toBe('not-started');
+  expect(day.reason).toContain(reason);
+});

@@ -4,7 +4,7 @@ import type { SurveyedMember } from '../../cluster/external/survey.ts';
 import { checkOwnCluster, checkPlan, expiryProblem } from '../../gameday/check-plan.ts';
 import { backupNeededAtMs, durationOf } from '../../gameday/estimates.ts';
 import { notify, receiverName } from '../../gameday/notify.ts';
-import type { Plan } from '../../gameday/plan.ts';
+import { type Plan, startsCluster } from '../../gameday/plan.ts';
 import type { Precondition } from '../../gameday/precondition.ts';
 import { readPlan } from '../../gameday/read-plan.ts';
 import { findMistakes } from '../../gameday/find-mistakes.ts';
@@ -85,10 +85,9 @@ async function findingsOn(plan: Plan): Promise<Precondition[]> {
   ];
 }
 
-/** On an external cluster, only rehearsals and exercises start a cluster. Members in containers need the engine to be found. */
+/** Members in containers need the engine to be found. */
 async function engineFindings({ cluster, stages }: Plan): Promise<Precondition[]> {
-  if (typeof cluster === 'string' && !stages.some(({ rehearse, exercise }) => rehearse ?? exercise))
-    return [];
+  if (typeof cluster === 'string' && !stages.some(startsCluster)) return [];
   const problem = await connectEngine({ env: process.env }).then(() => undefined, messageOf);
   return [{ what: 'Docker Engine', problem }];
 }
