@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 // The command of the installed package. Without new syntax, so that an old Node can read it.
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import module from 'node:module';
 
 const { engines } = JSON.parse(
@@ -17,7 +17,12 @@ if (major < minMajor || (major === minMajor && minor < minMinor)) {
 }
 module.enableCompileCache();
 // What a printed command begins with, so that it can be pasted here.
-const isOnPath = (process.env.PATH || '').split(':').some((each) => existsSync(`${each}/drill`));
+const onPath = (process.env.PATH || '')
+  .split(':')
+  .map((folder) => `${folder}/drill`)
+  .find(existsSync);
+// The DNS tool of ldns has the same name.
+const isOnPath = onPath !== undefined && realpathSync(onPath) === realpathSync(process.argv[1]);
 const direct = isOnPath ? 'drill' : process.argv[1].replace(/[^\w@%+=:,./-]/gu, '\\$&');
 process.env.DRILL_COMMAND = process.env.npm_command === undefined ? direct : 'npx drill';
 await import('./main.js');

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { cpSync, mkdirSync } from 'node:fs';
+import { cpSync, mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { temporaryFolder, written } from '../fixtures/snapshots.ts';
@@ -15,6 +15,8 @@ test('the package begins printed commands in a way that starts it again', () => 
     execFileSync(process.execPath, [join(cli, 'bin.js')], { env, encoding: 'utf8' });
   expect(start({ npm_command: 'exec' })).toBe('npx drill');
   expect(start({ PATH: folder.path })).toBe(String.raw`${folder.path}/it\'s\ here/dist/cli/bin.js`);
-  written(folder.path, '', 'drill');
-  expect(start({ PATH: folder.path })).toBe('drill');
+  symlinkSync(join(cli, 'bin.js'), join(cli, 'drill'));
+  written(folder.path, 'the DNS tool of ldns', 'drill');
+  expect(start({ PATH: `${cli}:${folder.path}` })).toBe('drill');
+  expect(start({ PATH: `${folder.path}:${cli}` })).toMatch(/bin\.js$/);
 });
