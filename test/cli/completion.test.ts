@@ -27,6 +27,8 @@ function offered(line: string): string[] {
 
 test.each([
   ['diag', ['diagnose']],
+  ['he', ['help']],
+  ['help diag', ['diagnose']],
   ['--v', ['--version']],
   ['fault ', ['inject', 'list', 'heal']],
   ['fault inject disk-st', ['disk-stall']],

@@ -30,7 +30,8 @@ function commandRules(): Rule[] {
     .map((first) => ({ place: `command ${first}`, choices: subcommandsOf(first) }))
     .filter(({ choices }) => choices.length > 0);
   return [
-    { place: 'command ', choices: firstWords },
+    { place: 'command ', choices: [...firstWords, { ...help, word: 'help' }] },
+    { place: 'command help', choices: firstWords },
     { place: 'flag ', choices: [help, { word: '--version', help: 'Print the version' }] },
     ...secondWords,
   ];
