@@ -2,7 +2,7 @@ import { parseAllDocuments } from 'yaml';
 import { z } from 'zod';
 import { durationMs } from '../lib/duration.ts';
 import { DrillError, explained, messageOf } from '../lib/errors.ts';
-import { nearest } from '../lib/parameters.ts';
+import { didYouMean, suggest } from '../lib/suggest.ts';
 import { readText } from '../lib/read-text.ts';
 import { syntaxError } from './promql.ts';
 import { expanded } from './recording-rule.ts';
@@ -166,7 +166,7 @@ function chosen(all: readonly FileRule[], names: readonly string[]): readonly Fi
   const unknown = names.find((name) => !known.includes(name));
   if (unknown !== undefined)
     throw new DrillError(
-      `There is no alert \`${unknown}\`: did you mean \`${nearest(unknown, known)}\`?`,
+      `There is no alert \`${unknown}\`${didYouMean(suggest(unknown, known))} Use a name that follows \`alert:\` in the rules.`,
     );
   return names.length === 0 ? all : all.filter(({ name }) => names.includes(name));
 }

@@ -1,7 +1,7 @@
-import { closest } from 'fastest-levenshtein';
 import type { z } from 'zod';
 import { propertyNames } from '../checker/result.ts';
 import { DrillError } from '../lib/errors.ts';
+import { didYouMean, suggest } from '../lib/suggest.ts';
 import { access } from './access.ts';
 import { apiServersCurrent } from './api-servers-current.ts';
 import type { Assertion } from './assertion.ts';
@@ -58,7 +58,7 @@ export const assertionsFrom = (
     const make = makers.get(name);
     if (make !== undefined) return make(options as never);
     throw new DrillError(
-      `There is no assertion "${name}": did you mean "${closest(name, assertionNames)}"?`,
+      `There is no assertion \`${name}\`${didYouMean(suggest(name, assertionNames))} The manual lists them in docs/reference/checks.md.`,
     );
   });
 

@@ -1,7 +1,7 @@
 import { statSync } from 'node:fs';
 import type { RunOnEngine } from '../cluster/started/list-runs.ts';
 import { DrillError } from '../lib/errors.ts';
-import { isNear, nearest } from '../lib/parameters.ts';
+import { didYouMean, suggest } from '../lib/suggest.ts';
 
 /** Whether `--on` names a cluster file instead of a run. `drill attach --save` accepts any name. */
 export const isClusterFile = (on: string): boolean =>
@@ -12,10 +12,11 @@ export function findRun(runs: readonly RunOnEngine[], name: string): RunOnEngine
   const found = runs.find(({ run }) => run === name);
   if (found) return found;
   const names = runs.map(({ run }) => run);
-  const near = nearest(name, names);
+  const meant = suggest(name, names);
   const none = `There is no run \`${name}\``;
-  if (near === '') throw new DrillError(`${none}, and no other run. Start one with \`drill up\`.`);
+  if (names.length === 0)
+    throw new DrillError(`${none}, and no other run. Start one with \`drill up\`.`);
   // An unrelated run may be somebody else's, and the command may remove it.
-  if (!isNear(name, near)) throw new DrillError(`${none}, only ${names.join(', ')}.`);
-  throw new DrillError(`${none}: did you mean \`${near}\`?`);
+  if (meant === undefined) throw new DrillError(`${none}, only ${names.join(', ')}.`);
+  throw new DrillError(`${none}${didYouMean(meant)}`);
 }

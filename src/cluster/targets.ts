@@ -1,5 +1,5 @@
 import { DrillError } from '../lib/errors.ts';
-import { nearest } from '../lib/parameters.ts';
+import { didYouMean, suggest } from '../lib/suggest.ts';
 import { quorum } from '../facts/quorum.ts';
 import type { Random } from '../lib/random.ts';
 import type { Cluster } from './cluster.ts';
@@ -82,6 +82,6 @@ function byName(members: readonly Member[], word: string): Member[] {
   if (found.length > 0) return found;
   const words = [...roles, ...members.map(({ name }) => name)];
   throw new DrillError(
-    `There is no target \`${word}\`: did you mean \`${nearest(word, words)}\`? Use ${words.join(', ')}, or zone:<name>.`,
+    `There is no target \`${word}\`${didYouMean(suggest(word, words))} Use ${words.join(', ')}, or zone:<name>.`,
   );
 }

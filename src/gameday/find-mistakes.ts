@@ -8,7 +8,8 @@ import { requireBinaries } from '../docker/images/from-directory.ts';
 import { faultNamed } from '../faults/registry.ts';
 import { advice } from '../lib/advice.ts';
 import { type Duration, durationMs, formatDuration } from '../lib/duration.ts';
-import { nearest, readParameters } from '../lib/parameters.ts';
+import { readParameters } from '../lib/parameters.ts';
+import { didYouMean, suggest } from '../lib/suggest.ts';
 import { exerciseOf } from '../training/exercises.ts';
 import { comparison, satisfies } from './comparison.ts';
 import { asksPrometheus, type Condition, type Plan, type Stage } from './plan.ts';
@@ -221,6 +222,6 @@ export function zoneProblem(timeZone: string): string | undefined {
   } catch {
     const zones = ['UTC', ...Intl.supportedValuesOf('timeZone')];
     const sameCity = zones.find((zone) => zone.endsWith(`/${timeZone.split('/').at(-1)}`));
-    return `There is no time zone \`${timeZone}\`. Did you mean \`${sameCity ?? nearest(timeZone, zones)}\`?`;
+    return `There is no time zone \`${timeZone}\`${didYouMean(sameCity ?? suggest(timeZone, zones))} Use a name from \`timedatectl list-timezones\`.`;
   }
 }

@@ -1,6 +1,6 @@
-import { distance } from 'fastest-levenshtein';
 import { type Duration, durationMs, formatDuration } from './duration.ts';
 import { DrillError } from './errors.ts';
+import { didYouMean, suggest } from './suggest.ts';
 
 export interface Range {
   readonly min: number;
@@ -154,7 +154,7 @@ function unknownParameter(of: string, table: ParameterTable, name: string): Dril
   const names = Object.keys(table);
   if (names.length === 0) return new DrillError(`${of} has no parameters: remove \`${name}\`.`);
   return new DrillError(
-    `${of} has no parameter \`${name}\`. Did you mean \`${nearest(name, names)}\`? Available: ${names.join(', ')}.`,
+    `${of} has no parameter \`${name}\`${didYouMean(suggest(name, names))} Available: ${names.join(', ')}.`,
   );
 }
 
@@ -164,15 +164,11 @@ export function readValue(given: string, kind: ValueKind, text: string): string 
   switch (kind.kind) {
     case 'choice':
       if (kind.choices.includes(text)) return text;
-      throw wrong(
-        `one of ${kind.choices.join(', ')}; the nearest is \`${nearest(text, kind.choices)}\``,
-      );
+      throw wrong(`one of ${choicesFor(text, kind.choices)}`);
     case 'names': {
       const unknown = namesIn(text, kind.choices).find((name) => !kind.choices.includes(name));
       if (unknown === undefined) return text;
-      throw wrong(
-        `\`all\`, or some of ${kind.choices.join(', ')}; the nearest to \`${unknown}\` is \`${nearest(unknown, kind.choices)}\``,
-      );
+      throw wrong(`\`all\`, or some of ${choicesFor(unknown, kind.choices)}`);
     }
     case 'duration':
       return readDuration(text, kind.rangeMs, wrong);
@@ -194,6 +190,11 @@ export function readValue(given: string, kind: ValueKind, text: string): string 
   }
 }
 
+function choicesFor(word: string, choices: readonly string[]): string {
+  const meant = suggest(word, choices);
+  return `${choices.join(', ')}${meant === undefined ? '' : `; the nearest is \`${meant}\``}`;
+}
+
 function readDuration(
   text: string,
   rangeMs: Range | undefined,
@@ -209,11 +210,3 @@ function readDuration(
   if (ms >= min && ms <= max) return ms;
   throw wrong(`${formatDuration(min)} to ${formatDuration(max)}`);
 }
-
-/** Whether `word` may be a misspelt `candidate`. */
-export const isNear = (word: string, candidate: string): boolean =>
-  distance(word, candidate) <= Math.max(word.length, candidate.length) / 2;
-
-/** The candidate most similar to `word`. */
-export const nearest = (word: string, candidates: readonly string[]): string =>
-  candidates.toSorted((a, b) => distance(word, a) - distance(word, b))[0] ?? '';

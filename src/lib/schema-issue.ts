@@ -1,5 +1,5 @@
 import type { z } from 'zod';
-import { isNear, nearest } from './parameters.ts';
+import { suggest } from './suggest.ts';
 
 /**
  * Describes a validation error with its field and value: `cluster.members is 12: Too big: …`. For an
@@ -15,8 +15,8 @@ export function describeIssue(
   if (issue.code === 'unrecognized_keys') {
     const [key = ''] = issue.keys;
     const fields = fieldsAt(issue.path);
-    const near = nearest(key, fields);
-    const hint = isNear(key, near) ? `, did you mean \`${near}\`` : listOf(fields);
+    const meant = suggest(key, fields);
+    const hint = meant === undefined ? listOf(fields) : `, did you mean \`${meant}\``;
     return `${place} has no field \`${key}\`${hint}`;
   }
   const value = issue.path.reduce<unknown>(

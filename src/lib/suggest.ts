@@ -1,11 +1,11 @@
-import { distance } from 'fastest-levenshtein';
-import { nearest } from './parameters.ts';
+import { closest, distance } from 'fastest-levenshtein';
 
 /** The candidate that somebody probably meant: `word` is its beginning, or a misspelling of it. */
 export function suggest(word: string, candidates: readonly string[]): string | undefined {
   const begun = candidates.filter((each) => word.length > 1 && each.startsWith(word));
   const misspelt = candidates.filter((each) => isTypo(word, each));
-  return nearest(word, begun.length > 0 ? begun : misspelt) || undefined;
+  const near = begun.length > 0 ? begun : misspelt;
+  return near.length > 0 ? closest(word, near) : undefined;
 }
 
 /** One wrong letter in three, or the right letters in the wrong order. */

@@ -12,7 +12,7 @@ test('restores assertions from their stored names and options', () => {
 
 test('suggests the nearest name for an unknown one', () => {
   expect(() => assertionsFrom([{ name: 'durabel', options: {} }])).toThrow(
-    'There is no assertion "durabel": did you mean "durable"?',
+    'There is no assertion `durabel`: did you mean `durable`?',
   );
 });
 

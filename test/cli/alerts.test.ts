@@ -20,10 +20,13 @@ test('a rule that no fault can move is not decided, and starts no cluster', asyn
   });
 });
 
-test('a misspelt alert is refused', async () => {
-  const { exitCode, stderr } = await drillHere(['alerts', file, '--only', 'Off']);
+test.for([
+  ['Od', 'There is no alert `Od`: did you mean `Odd`?'],
+  ['NoLeader', 'There is no alert `NoLeader`. Use a name that follows `alert:` in the rules.'],
+] as const)('the unknown alert %s is refused', async ([name, message]) => {
+  const { exitCode, stderr } = await drillHere(['alerts', file, '--only', name]);
   expect(exitCode).toBe(3);
-  expect(stderr).toContain('There is no alert `Off`: did you mean `Odd`?');
+  expect(stderr).toContain(message);
 });
 
 // A group that is evaluated every 10 min notices a fault up to 10 min late, and that it lasted for 5 min as late again.

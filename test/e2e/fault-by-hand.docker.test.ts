@@ -112,7 +112,7 @@ test.each([
     'power-loss is irreversible: afterwards the member must be rebuilt, or the cluster thrown away. To inject it, add `--irreversible power-loss`.',
   ],
   [['inject', 'partition', '--for', 'ever'], '`--for ever`: expected a number with `ms`'],
-  [['inject', 'partition', '--target', 'm9'], 'There is no target `m9`: did you mean `m1`?'],
+  [['inject', 'partition', '--target', 'm9'], 'There is no target `m9`. Use '],
   [['inject', 'partition', '--target', 'all'], 'A partition needs members on both sides'],
   [['heal'], 'Name one fault or `--all`. To list the faults: `drill fault list --on RUN`.'],
   [['heal', 'f99'], 'There is no fault `f99` on '],

@@ -18,7 +18,7 @@ const refused: readonly (readonly [words: string, message: string])[] = [
   ],
   [
     'run partition --set hodl=1s',
-    'partition has no parameter `hodl`. Did you mean `mode`? Available: mode, target, joins, direction, scope, hold, heal.',
+    'partition has no parameter `hodl`: did you mean `hold`? Available: mode, target, joins, direction, scope, hold, heal.',
   ],
   [
     'run partition --set target=leadr',
@@ -46,7 +46,7 @@ const refused: readonly (readonly [words: string, message: string])[] = [
   ],
   [
     'run partition --reporter xml',
-    'There is no reporter "xml". Did you mean `--reporter html`? Reporters: html, json, junit, github, terminal.',
+    'There is no reporter `xml`. Reporters: html, json, junit, github, terminal.',
   ],
   ['run --grep nothing-has-this', 'No drill matches `--grep nothing-has-this`: see `drill list`.'],
 ];

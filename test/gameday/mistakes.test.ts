@@ -36,7 +36,7 @@ test.for([
   [{ drill: 'steady-state', target: 'leader' }, ['target'], 'has no parameter `target`'],
   [{ drill: 'kill', target: 'm1' }, ['target'], 'expected one of leader, follower'],
   [{ drill: 'kill', for: '3m', set: { hold: '1m' } }, ['for'], '`set` contains `hold`'],
-  [{ drill: 'kill', set: { hlod: '1m' } }, ['set', 'hlod'], 'Did you mean `hold`'],
+  [{ drill: 'kill', set: { hlod: '1m' } }, ['set', 'hlod'], 'did you mean `hold`'],
   [{ drill: 'flapping', set: { preVote: 'off' } }, ['set', 'preVote'], 'has no effect'],
   [{ drill: 'latency', set: { election: '3s', rtt: '9ms' } }, ['set', 'election'], 'has no effect'],
   [{ drill: 'kill', set: { restart: 'never' } }, ['set', 'restart'], 'must fail'],
@@ -62,7 +62,7 @@ test.for([
   ],
   [{ fault: 'kil' }, ['fault'], 'did you mean `kill`'],
   [{ fault: 'bit-flip' }, ['fault'], 'is not supported'],
-  [{ fault: 'delay', set: { dely: '1ms' } }, ['set', 'dely'], 'Did you mean `delay`'],
+  [{ fault: 'delay', set: { dely: '1ms' } }, ['set', 'dely'], 'did you mean `delay`'],
   [{ backup: 'b', for: '1m' }, ['for'], 'has no effect beside `backup`'],
   [{ backup: 'b', keep: '7' }, ['keep'], '`keep: 7` is not an age'],
   [{ rehearse: 'b', keepLast: 2 }, ['keepLast'], 'has no effect beside `rehearse`'],
@@ -150,7 +150,7 @@ test('a condition has no fields of another kind, and the time zone exists', asyn
   );
   expect(found).toMatchObject(
     [
-      { at: ['schedule', 'timeZone'], problem: /Did you mean `Europe\/Berlin`/ },
+      { at: ['schedule', 'timeZone'], problem: /did you mean `Europe\/Berlin`/ },
       { at: ['hypothesis', 0, 'is'] },
     ].map((each) => ({
       ...each,
@@ -196,7 +196,7 @@ const cluster = (voters: number, absent = 0): Voters => ({
 
 const lost = 'takes the quorum away';
 test.for([
-  [{ fault: 'kill', target: 'm9' }, 3, 'did you mean `m'],
+  [{ fault: 'kill', target: 'm9' }, 3, 'There is no target `m9`. Use '],
   [{ fault: 'kill', target: 'Follower' }, 3, 'did you mean `follower`'],
   [{ fault: 'kill', target: 'zone:a' }, 3, 'The cluster has no `zone:a`'],
   [{ fault: 'kill', target: 'learner' }, 3, undefined],

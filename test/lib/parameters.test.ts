@@ -4,7 +4,6 @@ import {
   duration,
   flag,
   integer,
-  nearest,
   readOptions,
   readParameters,
   version,
@@ -43,17 +42,18 @@ describe('rejects', () => {
   test.each([
     [
       'traget=leader',
-      'partition has no parameter `traget`. Did you mean `target`? Available: target, hold, rounds, strict, to.',
+      'partition has no parameter `traget`: did you mean `target`? Available: target, hold, rounds, strict, to.',
     ],
     [
       'constructor=x',
-      'partition has no parameter `constructor`. Did you mean `strict`? Available: target, hold, rounds, strict, to.',
+      'partition has no parameter `constructor`. Available: target, hold, rounds, strict, to.',
     ],
     ['hold', '`--set hold` has no value. Use `--set hold=…`.'],
     [
       'target=folower',
       '`--set target=folower`: expected one of leader, follower, minority; the nearest is `follower`.',
     ],
+    ['target=all', '`--set target=all`: expected one of leader, follower, minority.'],
     ['hold=10', '`--set hold=10`: expected a number with `ms`, `s`, `m` or `h`, for example 10s.'],
     ['rounds=0', '`--set rounds=0`: expected a whole number from 1 to 5.'],
     ['rounds=6', '`--set rounds=6`: expected a whole number from 1 to 5.'],
@@ -87,12 +87,6 @@ describe('rejects', () => {
 test('rejects a misspelt option of a function', () => {
   const options: object = { rouds: 2 };
   expect(() => readOptions('smoke', table, options)).toThrow(
-    'smoke has no parameter `rouds`. Did you mean `rounds`?',
+    'smoke has no parameter `rouds`: did you mean `rounds`?',
   );
-});
-
-test('nearest returns the candidate with the fewest changes, or the first of equals', () => {
-  expect(nearest('partiton', ['pause', 'partition', 'restart'])).toBe('partition');
-  expect(nearest('x', ['a', 'b'])).toBe('a');
-  expect(nearest('x', [])).toBe('');
 });

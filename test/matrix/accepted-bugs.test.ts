@@ -68,6 +68,7 @@ test('rejects an entry that would cover everything', () => {
 
 test.each([
   ['check: durabel', 'there is no check `durabel`: did you mean `durable`?'],
+  ['check: xyz', 'there is no check `xyz`. The `run.json` of a run has the names of its checks.'],
   ['version: 3.7.3', 'has no field `version`, did you mean `versions`'],
   ['versions: newest', 'is not a range of versions'],
   ['expires: soon', 'accepted.0.expires is "soon"'],

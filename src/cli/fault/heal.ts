@@ -5,7 +5,6 @@ import { registeredFaults } from '../../cluster/leases/revert-faults.ts';
 import { connectEngine } from '../../docker/connect-engine.ts';
 import type { Engine } from '../../docker/engine.ts';
 import { DrillError } from '../../lib/errors.ts';
-import { nearest } from '../../lib/parameters.ts';
 import { command } from '../command.ts';
 import { refuseDirectCluster } from '../on/file-for-repairs.ts';
 import { listRuns } from '../../cluster/started/list-runs.ts';
@@ -53,9 +52,8 @@ export default command({
 async function refuseUnknown(engine: Engine, run: string, fault: string): Promise<void> {
   const ids = (await registeredFaults(engine, run)).map((each) => each.fault);
   if (ids.includes(fault)) return;
-  const hint =
-    ids.length > 0 ? `: did you mean \`${nearest(fault, ids)}\`?` : ', and no other fault.';
+  const others = ids.length > 0 ? `only ${ids.join(', ')}` : 'and no other fault';
   throw new DrillError(
-    `There is no fault \`${fault}\` on ${run}${hint} To start stopped members, use \`--all\`.`,
+    `There is no fault \`${fault}\` on ${run}, ${others}. To start stopped members, use \`--all\`.`,
   );
 }

@@ -1,5 +1,5 @@
-import { closest } from 'fastest-levenshtein';
 import { DrillError, messageOf } from '../../lib/errors.ts';
+import { didYouMean, suggest } from '../../lib/suggest.ts';
 import { githubReporter } from './github.ts';
 import { fileReporter, type Reporter, type ReporterContext } from './reporter.ts';
 import { terminalReporter } from './terminal.ts';
@@ -42,7 +42,7 @@ export function createReporters(names: readonly string[], context: ReporterConte
   const unknown = names.find((name) => !reporterNames.includes(name));
   if (unknown !== undefined)
     throw new DrillError(
-      `There is no reporter "${unknown}". Did you mean \`--reporter ${closest(unknown, reporterNames)}\`? ` +
+      `There is no reporter \`${unknown}\`${didYouMean(suggest(unknown, reporterNames))} ` +
         `Reporters: ${reporterNames.join(', ')}.`,
     );
   return multiplexed(

@@ -33,7 +33,7 @@ describe('createReporters', () => {
   test('suggests the nearest name for an unknown reporter', () => {
     const { screen } = recordingScreen();
     expect(() => createReporters(['terminal', 'junt'], { screen, environment: {} })).toThrow(
-      'There is no reporter "junt". Did you mean `--reporter junit`? Reporters: html, json, junit, github, terminal.',
+      'There is no reporter `junt`: did you mean `junit`? Reporters: html, json, junit, github, terminal.',
     );
     expect(reporterNames).toContain('github');
   });
