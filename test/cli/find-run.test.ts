@@ -8,7 +8,7 @@ test.for(['list', 'heal --all'])('`fault %s` reads a cluster file of any name', 
   using folder = temporaryFolder();
   const file = written(folder.path, 'members: []', 'staging');
   const { stderr } = await drillHere(['fault', ...words.split(' '), '--on', file]);
-  expect(stderr).toContain(`${file}: cluster.members is []`);
+  expect(stderr).toContain(`${file}:1:10: cluster.members is []`);
 });
 
 test('suggests a run only if its name is similar', () => {
