@@ -27,12 +27,13 @@ const nameless: ReadonlySet<Injected> = new Set(['cpu-quota', 'delay']);
 
 /** Gives `explain` the logs of the members of a run, and compares its answer with the journal. */
 export async function judge(folder: string): Promise<JudgedTwice> {
-  const logs = ['m1', 'm2', 'm3'].map((name) => join(folder, 'logs', `${name}.log`));
+  const members = ['m1', 'm2', 'm3'];
+  const logOf = (member: string): string => join(folder, 'logs', `${member}.log`);
   const journal = linesOf(join(folder, 'journal.jsonl')).map(
     (line) => JSON.parse(line) as JournalEvent,
   );
-  const whole = explain(await readFiles(logs, { nowMs: Date.now() }));
-  const files = Object.fromEntries(logs.map((path) => [path, linesOf(path)]));
+  const whole = explain(await readFiles(members.map(logOf), { nowMs: Date.now() }));
+  const files = Object.fromEntries(members.map((member) => [member, linesOf(logOf(member))]));
   const shortened = await explained(withoutStarts(files));
   return {
     ...compare(journal, whole.incidents),
