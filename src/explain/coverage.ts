@@ -40,7 +40,7 @@ function missingMembers({ urls, nameOf }: Logs, members: readonly MemberLog[]): 
   const lacking = missing.length - members.filter(({ id }) => !/^[\da-f]+$/.test(id)).length;
   if (lacking > 0 && lacking < missing.length)
     return [`The logs of ${amount(lacking, 'member')} are missing`];
-  if (lacking > 0) return [`There is no log of ${listed(missing.map(nameOf).toSorted())}`];
+  if (lacking > 0) return [`No log was found for ${listed(missing.map(nameOf).toSorted())}`];
   const isWhole = members.length > 2 || urls.size > 0;
   return isWhole ? [] : ['These lines do not show how many members the cluster has'];
 }

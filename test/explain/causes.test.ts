@@ -49,6 +49,12 @@ async function wrongCauses(files: Files, truth: readonly string[]): Promise<stri
   });
 }
 
+test('a leader that is starved of CPU logs a slow sync, but has no slow disk', async () => {
+  const logs = recorded('starved-leader');
+  expect(logs.m1.filter((line) => line.includes('slow fdatasync'))).toHaveLength(1);
+  expect(causesIn(await explained(logs))).toEqual(['?']);
+});
+
 describe.each(runs)('%s', (name, truth) => {
   const logs = recorded(name);
 

@@ -9,7 +9,7 @@ import { unknownMember } from '../read/gather-logs.ts';
 import { bursts, highest } from '../span-index.ts';
 
 const remedy =
-  'Look for other users of that disk, such as a backup, and for a limit of its volume. Give etcd a fast disk of its own';
+  'Look for other programs that use the disk, such as a backup, and for an I/O limit on the volume. Give etcd a fast, dedicated disk';
 
 /** "Likely from slow disk" is no evidence: a healthy new leader logs it, too. */
 export const slowDisk = (facts: Facts): Finding[] => [
@@ -18,13 +18,16 @@ export const slowDisk = (facts: Facts): Finding[] => [
   ...facts.failoversAt(-Infinity, Infinity).flatMap((election) => stalledLeader(election, facts)),
 ];
 
+/** A process that is starved of CPU keeps logging, too, and now and then takes almost two seconds for a sync. */
+const longSyncMs = 3000;
+
 /** A frozen process also reports a slow sync, but only one, and logs nothing while it lasts. */
 function slowSyncs(log: MemberLog): Finding[] {
-  const wasRunning = ({ startMs, endMs }: LogEvent): boolean =>
-    loggedBetween(log, startMs + 300, endMs - 500);
+  const isStall = ({ startMs, endMs }: LogEvent): boolean =>
+    endMs - startMs >= longSyncMs && loggedBetween(log, startMs + 300, endMs - 500);
   return bursts(log.find('slow-sync').map(withWait), 30_000).flatMap(
     ({ startMs, endMs, parts }): Finding | [] => {
-      if (parts.length < 3 && !parts.some(wasRunning)) return [];
+      if (parts.length < 3 && !parts.some(isStall)) return [];
       const slowest = highest(parts, ({ tookMs }) => tookMs);
       const took = formatDuration(slowest.tookMs);
       return {

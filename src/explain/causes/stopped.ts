@@ -11,6 +11,6 @@ export const stopped = ({ ends }: Facts): Finding[] =>
         what: 'was stopped by a signal',
         why: 'Its log shows the request to stop',
         remedy:
-          'If nobody planned that, look for an update, a reboot, an eviction or a failed liveness probe',
+          'If the stop was not planned, look for an update, a reboot, an eviction or a failed liveness probe',
       }),
     );
