@@ -8,7 +8,6 @@ import type { Outcome } from './properties/known.ts';
 import { compactionSentMs } from './properties/compaction.ts';
 import { type PropertyResult, propertyNames, type PropertyName } from './result.ts';
 import { judgeByRevision } from './revision/by-revision.ts';
-import { mayChangeKeyTwice } from './revision/writers.ts';
 
 /**
  * Judges one epoch of a history by every property. Pure: same input, same results, as long as the
@@ -86,12 +85,7 @@ function settleAll(
   judgement: Judgement,
   outcomeOf: (property: PropertyName) => Outcome | undefined,
 ): PropertyResult[] {
-  const { columns } = judgement;
-  const results = propertyNames.map((property) => settle(property, judgement, outcomeOf(property)));
-  if (results.every(({ state }) => state !== 'illegal')) return results;
-  // The log has room for one event per key and revision.
-  if (!columns.kind.some((_, op) => mayChangeKeyTwice(columns, op))) return results;
-  return allUnknown('A transaction both deleted and wrote a key, which drill cannot check');
+  return propertyNames.map((property) => settle(property, judgement, outcomeOf(property)));
 }
 
 function settle(

@@ -1,12 +1,15 @@
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { judgeHistory } from '../../src/checker/judge.ts';
 import type {
   KeyValue,
+  Operation,
   PutRequest,
   RangeRequest,
   Request,
   Result,
   TxnRequest,
+  WatchEvent,
+  WatchRecord,
 } from '../../src/record/history/operation.ts';
 import { deleteEvent, keyValue, ok, put, putEvent, stream } from '../fixtures/run-builder.ts';
 import { ampleBudget } from './support/budget.ts';
@@ -135,29 +138,62 @@ test('nested transactions, which take their branch by the state before the first
   expect(judge(outer, answer(false))).toContain('a nested transaction');
 });
 
-test('a transaction that changes a key twice is not blamed on etcd', () => {
-  const judgeWith = (key: string, watchedValue: string) => {
-    const success = [
-      { kind: 'delete', key: 'b', end: '\0' },
-      { kind: 'put', key, value: 'value-3' },
-    ] as const;
-    const results = [
-      { kind: 'delete', revision: 3, deleted: 1 },
-      { kind: 'put', revision: 3 },
-    ] as const;
-    const replace = ok(
+describe('a transaction that changes a key twice', () => {
+  const remove = { kind: 'delete', key: 'b', end: '\0' } as const;
+  const write = { kind: 'put', key: 'b', value: 'value-3' } as const;
+  const resultOf = ({ kind }: typeof remove | typeof write) =>
+    kind === 'put' ? { kind, revision: 3 } : { kind, revision: 3, deleted: 1 };
+  /** The properties that do not hold, if a watch gets these events after the put of revision 2. */
+  function brokenBy(
+    success: readonly (typeof remove | typeof write)[],
+    events: readonly WatchEvent[],
+    ...later: readonly Operation[]
+  ): string[] {
+    const twice = ok(
       { kind: 'txn', compare: [], success, failure: [] },
-      { kind: 'txn', revision: 3, succeeded: true, results },
+      { kind: 'txn', revision: 3, succeeded: true, results: success.map(resultOf) },
       { at: 20 },
     );
-    const events = [putEvent('b', 2), deleteEvent('b', 3), putEvent(key, 3, watchedValue)];
-    const watchRecords = stream('m1', events, { at: 30 });
-    const operations = [put('b', 2, { at: 10 }), replace];
-    return judgeHistory({ operations, watchRecords }, ampleBudget())[0]?.state;
-  };
-  expect(judgeWith('b', 'value-3')).toBe('unknown');
-  expect(judgeWith('c', 'value-3')).toBe('legal');
-  expect(judgeWith('a', 'wrong')).toBe('illegal');
+    const prevKv = events.some((event) => 'prev' in event);
+    const base = { stream: 'w', member: 'm1', watchId: '0', receivedMs: 30 };
+    const request = { key: '\0', end: '\0', startRevision: 1, prevKv };
+    const watchRecords: WatchRecord[] = [
+      { ...base, kind: 'created', request, revision: 1, events: [] },
+      { ...base, kind: 'events', revision: 3, events: [putEvent('b', 2), ...events] },
+    ];
+    const operations = [put('b', 2, { at: 10 }), twice, ...later];
+    return judgeHistory({ operations, watchRecords }, ampleBudget())
+      .filter(({ state }) => state === 'illegal' || state === 'unknown')
+      .map(({ property }) => property);
+  }
+  const [deleted, created] = [deleteEvent('b', 3), putEvent('b', 3)];
+  const prev = keyValue('b', 2);
+
+  test('may delete it and write it again', () => {
+    expect(brokenBy([remove, write], [deleted, created])).toEqual([]);
+    expect(brokenBy([remove, write], [{ ...deleted, prev }, created])).toEqual([]);
+  });
+
+  test('may write it and delete it', () => {
+    const kv = { ...keyValue('b', 3), createRevision: 2, version: 2 };
+    const events = [{ type: 'put', kv, prev } as const, { ...deleted, prev }];
+    expect(brokenBy([write, remove], events)).toEqual([]);
+  });
+
+  test.for([
+    ['without the delete', [created], 'kv.linearizable'],
+    ['without the put', [deleted], 'kv.linearizable'],
+    ['in the wrong order', [created, deleted], 'watch.ordered'],
+    ['with the put twice', [deleted, created, created], 'watch.unique'],
+  ] as const)('must not be watched %s', ([, events, property]) => {
+    expect(brokenBy([remove, write], events)).toContain(property);
+  });
+
+  test('must leave the key that it wrote', () => {
+    const empty = { kind: 'range', revision: 3, kvs: [], count: 0, more: false } as const;
+    const read = ok({ kind: 'range', key: 'b' }, empty, { at: 40 });
+    expect(brokenBy([remove, write], [deleted, created], read)).toContain('kv.linearizable');
+  });
 });
 
 test('a lease may be written in hexadecimal', () => {
@@ -185,7 +221,7 @@ test('a watch of the empty key gets the events of the lowest key', () => {
   expect(results.filter(({ state }) => state === 'illegal')).toEqual([]);
 });
 
-test('nor is one whose nested transactions do, but only if both can be executed', () => {
+test('nested transactions may change a key twice, but only if both can be executed', () => {
   const write = { kind: 'put', key: 'b', value: 'value-3' } as const;
   const remove = { kind: 'delete', key: 'b', end: 'c' } as const;
   const txn = (
@@ -203,7 +239,8 @@ test('nor is one whose nested transactions do, but only if both can be executed'
       error: { code: 4, message: 'deadline exceeded' },
     } as const;
     const operations = [put('b', 2, { at: 10 }), { ...put('b', 3, { at: 20 }), request, outcome }];
-    const events = [putEvent('b', 2), putEvent('b', 3), deleteEvent('b', 3)];
+    const kv = { ...keyValue('b', 3), createRevision: 2, version: 2 };
+    const events = [putEvent('b', 2), { type: 'put', kv } as const, deleteEvent('b', 3)];
     const watchRecords = stream('m1', events, { at: 30 });
     return judgeHistory({ operations, watchRecords }, ampleBudget()).map(({ state }) => state);
   };

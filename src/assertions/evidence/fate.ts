@@ -52,7 +52,9 @@ function fateByRead(effect: Effect, revision: number, final: FinalRead): Fate {
   if (kv === undefined) return { kind: 'undecided' };
   if (effect.kind === 'put' && kv.modRevision === revision && isValueOf(effect, kv))
     return { kind: 'present' };
-  if (kv.modRevision > revision) return { kind: 'undecided' };
+  // A transaction may delete a key and write it again.
+  const isRewritten = effect.kind !== 'put' && kv.modRevision === revision;
+  if (kv.modRevision > revision || isRewritten) return { kind: 'undecided' };
   return {
     kind: 'lost',
     why: `${final.source} (revision ${final.revision}) has key ${JSON.stringify(effect.key)} from revision ${kv.modRevision}`,

@@ -36,12 +36,21 @@ export const entriesAt = (
   journalAt[revision + 1]! / journalWords,
 ];
 
-/** The entry that wrote `key` at `revision`, or -1. */
-export function findEntry(replay: ByRevision['replay'], revision: number, key: number): number {
+/** The entry that changed `key` at `revision`, or -1. A transaction may both delete and put it, so that kind is preferred. */
+export function findEntry(
+  replay: ByRevision['replay'],
+  revision: number,
+  key: number,
+  isDelete: boolean,
+): number {
   const [from, end] = entriesAt(replay, revision);
-  for (let entry = from; entry < end; entry += 1)
-    if (replay.machine.journal.data[entry * journalWords] === key) return entry;
-  return -1;
+  let found = -1;
+  for (let entry = from; entry < end; entry += 1) {
+    if (replay.machine.journal.data[entry * journalWords] !== key) continue;
+    if ((replay.written.data[entry * 2] === -1) === isDelete) return entry;
+    found = entry;
+  }
+  return found;
 }
 
 export function entryAt(

@@ -67,11 +67,13 @@ function fitsEvent(replay: Replay, mark: number, event: number): boolean {
   const { machine } = replay;
   const { events, words } = replay.judgement.columns;
   const key = events.key[event]!;
+  const entry = journalEntry(machine, mark, key);
+  // If a transaction changed the key twice, the state has only the second change.
+  if (journalEntry(machine, entry + journalWords, key) !== -1) return true;
   if (machine.create[key] !== events.create[event]) return false;
   if (machine.version[key] !== events.version[event]) return false;
   const previous = events.previous[event]!;
   if (previous === -1) return true;
-  const entry = journalEntry(machine, mark, key);
   return words
     .subarray(previous, previous + kvWords)
     .every((word, at) => word === machine.journal.data[entry + at]);

@@ -47,6 +47,8 @@ export const startReplay = (
   machine: machineAtStart(judgement.columns),
   /** `value (-1 = deleted), lease` of each journal entry. */
   written: intBuffer(),
+  /** Per key, its newest entry in `written`. */
+  lastWritten: new Int32Array(judgement.columns.keys.length).fill(-1),
   /** Journal length before each revision. */
   journalAt: new Int32Array(judgement.lastRevision + 3),
 });
@@ -106,20 +108,31 @@ export function writesGroup(replay: Replay, mark: number, group: number): boolea
 export function writesEvent({ machine, judgement }: Replay, mark: number, event: number): boolean {
   const { events } = judgement.columns;
   const key = events.key[event]!;
-  return (
-    machine.value[key] === events.value[event] &&
-    machine.lease[key] === events.lease[event] &&
-    journalEntry(machine, mark, key) !== -1
-  );
+  const [value, lease] = [events.value[event], events.lease[event]];
+  const first = journalEntry(machine, mark, key);
+  if (first === -1) return false;
+  if (machine.value[key] === value && machine.lease[key] === lease) return true;
+  // A transaction may delete and write one key. Its second entry keeps what the first one wrote.
+  const second = journalEntry(machine, first + journalWords, key);
+  const { data } = machine.journal;
+  return second !== -1 && data[second + 1] === value && data[second + 5] === lease;
 }
 
 /** Records the new values of the journal's entries, up to `end`. */
-export function noteWritten({ written, machine }: Replay, end: number): void {
-  for (let at = (written.length / 2) * journalWords; at < end; at += journalWords) {
-    const key = machine.journal.data[at]!;
+export function noteWritten({ written, lastWritten, machine }: Replay, end: number): void {
+  const { data } = machine.journal;
+  const from = written.length;
+  for (let at = (from / 2) * journalWords; at < end; at += journalWords) {
+    const key = data[at]!;
     const to = reserve(written, 2);
     written.data[to] = machine.value[key]!;
     written.data[to + 1] = machine.lease[key]!;
+    const earlier = lastWritten[key]!;
+    lastWritten[key] = to;
+    // After a rollback, `earlier` may be the entry of another key.
+    if (earlier < from || earlier >= to || data[(earlier / 2) * journalWords] !== key) continue;
+    written.data[earlier] = data[at + 1]!;
+    written.data[earlier + 1] = data[at + 5]!;
   }
 }
 

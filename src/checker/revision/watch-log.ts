@@ -75,8 +75,8 @@ function findWholeStreams(columns: Columns): number[] {
 function collectGroups(columns: Columns, log: WatchLog, lastRevision: number): Int32Array {
   const { records, events } = columns;
   const reached = new Int32Array(columns.streams.length);
-  /** Per key, one more than the first event of the run that has it. */
-  const runOf = new Int32Array(columns.keys.length);
+  /** For the put and the delete of each key, one more than the first event of the run that has it. */
+  const runOf = new Int32Array(2 * columns.keys.length);
   const partial = compactedWrites(columns);
   for (const stream of log.wholeStreams) {
     const firstRecord = records.firstOf[stream]!;
@@ -90,8 +90,9 @@ function collectGroups(columns: Columns, log: WatchLog, lastRevision: number): I
       const revision = events.revision[event]!;
       let next = event;
       while (next < end && events.revision[next] === revision) {
-        if (runOf[events.key[next]!] === event + 1) break;
-        runOf[events.key[next]!] = event + 1;
+        const change = 2 * events.key[next]! + Number(events.value[next] === -1);
+        if (runOf[change] === event + 1) break;
+        runOf[change] = event + 1;
         next += 1;
       }
       reached[stream] = Math.max(reached[stream]!, revision);

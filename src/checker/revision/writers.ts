@@ -1,13 +1,4 @@
-import {
-  branchOf,
-  kept,
-  kvWords,
-  nodeWords,
-  opKind,
-  opStatus,
-  type Columns,
-  forEachNode,
-} from '../columns/columns.ts';
+import { kept, kvWords, opKind, opStatus, type Columns, forEachNode } from '../columns/columns.ts';
 
 /** Who wrote a value: an operation's row, or one of these. */
 export const writer = { nobody: -1, several: -2, initial: -3 } as const;
@@ -66,33 +57,6 @@ export function mayWrite(columns: Columns, op: number): boolean {
     writes ||= columns.words[node] !== opKind.range;
   });
   return writes;
-}
-
-/**
- * etcd refuses a transaction that puts and deletes one key, unless the range of the delete has no end, or a later nested
- * transaction deletes it.
- */
-export function mayChangeKeyTwice({ words, kind, status, offset }: Columns, op: number): boolean {
-  if (kind[op] !== opKind.txn || status[op] === opStatus.failed) return false;
-  const removes = (node: number, put: number): boolean =>
-    words[node] === opKind.delete &&
-    words[put] === opKind.put &&
-    words[node + 1]! <= words[put + 1]! &&
-    words[put + 1]! < words[node + 2]!;
-  let found = false;
-  const nodesOf = (txn: number): number[] =>
-    (status[op] === opStatus.ok ? [words[txn] === 1] : [true, false]).flatMap((succeeded) => {
-      const [first, end] = branchOf(words, txn, succeeded);
-      const earlier: number[] = [];
-      for (let node = first; node < end; node += nodeWords) {
-        const own = words[node] === opKind.txn ? nodesOf(words[node + 3]!) : [node];
-        found ||= own.some((a) => earlier.some((b) => removes(a, b) || removes(b, a)));
-        earlier.push(...own);
-      }
-      return earlier;
-    });
-  nodesOf(offset[op]!);
-  return found;
 }
 
 /** A failed request does not write, so the other one did. */

@@ -17,14 +17,18 @@ export function judgeEvent(pass: StreamPass, event: number, record: number): voi
     if (stream.askedRevision !== 0 && revision < stream.startRevision)
       tell(pass, event, record, 'watch.resumable', 'before-start');
   }
-  const entry = entryOf(pass, revision, key);
+  const isDelete = columns.events.value[event] === -1;
+  const entry = entryOf(pass, revision, key, isDelete);
   if (entry !== -1) {
+    const other = revision === pass.highest ? entryOf(pass, revision, key, !isDelete) : -1;
+    if (other > entry && pass.deliveredOn[other] === pass.index + 1)
+      tell(pass, event, record, 'watch.ordered', 'went-back');
     judgeOrder(pass, event, record, pass.deliveredOn[entry] === pass.index + 1);
     pass.deliveredOn[entry] = pass.index + 1;
     judgeContents(pass, event, record, entryAt(pass.known.byRevision.replay, entry, revision));
   } else {
     // A transaction from before the run may have both written and deleted the key.
-    const change = `${revision}/${key}/${columns.events.value[event] === -1}`;
+    const change = `${revision}/${key}/${isDelete}`;
     judgeOrder(pass, event, record, pass.strangers.has(change));
     pass.strangers.add(change);
     if (revision <= pass.known.byRevision.knownTo && revision > columns.startRevision)
@@ -80,9 +84,10 @@ function judgeMetadata(pass: StreamPass, event: number, record: number, entry: L
 
 function judgePrevious(pass: StreamPass, event: number, record: number, entry: LogEntry): void {
   const { events, records, words } = pass.known.judgement.columns;
-  const { before, revision } = entry;
+  const { revision } = entry;
   const at = events.previous[event]!;
   if (!pass.stream.prevKv) return;
+  const before = previousOf(pass, entry);
   const mayBeCompacted = pass.known.compactedMs[revision]! <= records.receivedMs[record]!;
   if (at === -1 && (before.value === -1 || mayBeCompacted)) return;
   pass.cases.previous += 1;
@@ -105,6 +110,13 @@ function judgePrevious(pass: StreamPass, event: number, record: number, entry: L
   if (!same) tell(pass, event, record, 'watch.prevkv', 'previous-wrong');
 }
 
+/** etcd reads the previous value of a delete at the revision before, even if the same transaction has put the key. */
+function previousOf(pass: StreamPass, { before, revision, key }: LogEntry): LogEntry['before'] {
+  if (before.mod !== revision) return before;
+  const put = entryOf(pass, revision, key, false);
+  return entryAt(pass.known.byRevision.replay, put, revision).before;
+}
+
 /**
  * etcd notes that a watch wants previous values after it has started the watch, and before it sends `created`. So the
  * race cannot hit a write that began after `created` arrived, or follow an event that had its previous value.
@@ -116,10 +128,10 @@ function racesStart(pass: StreamPass, record: number, revision: number): boolean
   return !pass.sawPrevious && (record === pass.firstRecord || beganMs <= createdMs);
 }
 
-function entryOf({ known }: StreamPass, revision: number, key: number): number {
+function entryOf({ known }: StreamPass, revision: number, key: number, isDelete: boolean): number {
   const { byRevision, judgement } = known;
   const inLog = revision > judgement.columns.startRevision && revision <= byRevision.knownTo;
-  return inLog ? findEntry(byRevision.replay, revision, key) : -1;
+  return inLog ? findEntry(byRevision.replay, revision, key, isDelete) : -1;
 }
 
 const explanations = {

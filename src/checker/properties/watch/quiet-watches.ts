@@ -15,10 +15,13 @@ export function overdueRevision(columns: Columns, stream: number, untilMs = Infi
     member[op] === streams[stream]!.member &&
     status[op] === opStatus.ok &&
     kind[op] !== opKind.keepalive;
+  const openedMs = records.receivedMs[records.firstOf[stream]!]!;
+  // Saves two passes over the history for each of thousands of short watches.
+  if (openedMs > untilMs - overdueMs) return -Infinity;
   let lastMs = -Infinity;
   for (let op = 0; op < count; op += 1)
     if (answered(op) && returnedMs[op]! <= untilMs) lastMs = Math.max(lastMs, returnedMs[op]!);
-  if (records.receivedMs[records.firstOf[stream]!]! > lastMs - overdueMs) return -Infinity;
+  if (openedMs > lastMs - overdueMs) return -Infinity;
   let highest = 0;
   for (let op = 0; op < count; op += 1)
     if (answered(op) && returnedMs[op]! <= lastMs - overdueMs)
