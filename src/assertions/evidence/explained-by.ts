@@ -58,6 +58,8 @@ export function knownBugsIn(
   // Events that a member lacks or skips are missing at its progress notifications, too.
   const lacksEvents = findings.some(({ kind }) => wrongEvents.includes(kind));
   const starts = run.history.epochStarts ?? [];
+  const firstKillMs =
+    eventsOf(run, 'member.state').find(({ state }) => state === 'killed')?.t ?? Infinity;
   const renewals = renewalsOnWaking(run, expiries.length > 0 ? pauses : []);
   return ({ kind, atMs, operations = [] }) => {
     if (kind === 'previous-missing-at-start') return { text: 'known race in etcd' };
@@ -66,8 +68,9 @@ export function knownBugsIn(
     const someHave = (id: FlawId): boolean => versionsAt(atMs).some((each) => hasFlaw(each, id));
     const isBookmark = (kind === 'bookmark-ahead' && !lacksEvents) || kind === 'after-bookmark';
     if (isBookmark && someHave('15220')) return knownBug(15220, knownFlaws.reads[15220]);
-    if (kind === 'compacted-deletion-missing' && someHave('18089'))
-      return knownBug(18089, knownFlaws.reads[18089]);
+    const hider =
+      kind === 'compacted-deletion-missing' && hidesDeletion(someHave, firstKillMs < atMs);
+    if (hider) return hider;
     if (kind === 'endless')
       return someHave('17704') ? knownBug(17704, knownFlaws.reads[17704]) : undefined;
     if (kind !== 'early-expiry') {
@@ -86,6 +89,14 @@ export function knownBugsIn(
     );
     return resumed ? knownBug(15247, knownFlaws.data[15247]) : undefined;
   };
+}
+
+function hidesDeletion(
+  someHave: (id: FlawId) => boolean,
+  isAfterKill: boolean,
+): KnownBug | undefined {
+  if (someHave('18089')) return knownBug(18089, knownFlaws.reads[18089]);
+  return isAfterKill && someHave('19179') ? knownBug(19179, knownFlaws.reads[19179]) : undefined;
 }
 
 /** The only voter answers reads as soon as it leads, before it has committed the last entries of its predecessor. */

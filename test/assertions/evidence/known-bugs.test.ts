@@ -323,6 +323,21 @@ test.each([
 });
 
 test.each([
+  ['3.5.17', 1000, '19179'],
+  ['3.5.17', 3000, undefined],
+  ['3.5.18', 1000, undefined],
+])('on %s, a compacted deletion that is missing after a kill at %i ms is bug %s', (to, t, id) => {
+  const run = runOf({
+    events: [
+      { type: 'observation', t: 1, name: 'version', member: 'm1', data: { to } },
+      { type: 'member.state', t, member: 'm1', state: 'killed' },
+    ],
+  });
+  const finding = { kind: 'compacted-deletion-missing', atMs: 2000 };
+  expect(knownBugsIn(run, [finding])(finding)?.id).toBe(id);
+});
+
+test.each([
   ['3.5.15', 3, /^Known etcd bug 18089, .*never received the delete of a at revision 3/],
   ['3.5.17', 3, /^Compacted deletion missing/],
   ['3.5.15', 2, /^Event missing/],
