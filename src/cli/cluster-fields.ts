@@ -43,12 +43,19 @@ export function applyFields(
   );
   const kept = asked.filter((flag) => !overruled.includes(flag));
   const flags = [...kept, ...(own.extraFlags ?? [])];
+  // Of two flags with one name, etcd takes the later.
+  const portableFlags = [...(given.portableFlags ?? []), ...(own.portableFlags ?? [])];
   const names = Object.keys(given) as (keyof ClusterFields)[];
   const isOwn = (name: keyof ClusterFields): boolean =>
-    name !== 'extraFlags' && own[name] !== undefined;
+    name !== 'extraFlags' && name !== 'portableFlags' && own[name] !== undefined;
   const written = (name: keyof ClusterFields): string => `${name}=${JSON.stringify(given[name])}`;
   return {
-    cluster: { ...given, ...own, ...(given.extraFlags && { extraFlags: flags }) },
+    cluster: {
+      ...given,
+      ...own,
+      ...(given.extraFlags && { extraFlags: flags }),
+      ...(given.portableFlags && { portableFlags }),
+    },
     applied: names.flatMap((name) => {
       if (name !== 'extraFlags' || overruled.length === 0) return isOwn(name) ? [] : written(name);
       return kept.length === 0 ? [] : `extraFlags=${JSON.stringify(kept)}`;
