@@ -1,6 +1,6 @@
 import { durationMs } from '../lib/duration.ts';
 import type { Random } from '../lib/random.ts';
-import type { Action, Sequence } from '../record/sequence.ts';
+import { type Action, logMoment, type Sequence } from '../record/sequence.ts';
 import { isOperation, repertoire } from './repertoire.ts';
 
 export interface Draw {
@@ -95,6 +95,7 @@ function endsEarly(
   { do: operation, for: lasts = '500ms' }: Action,
 ): boolean {
   if (!isOperation(operation) || name === operation || !interrupting.has(name)) return false;
+  if (at.startsWith(logMoment)) return true;
   return /^\d/.test(at) && durationMs(at) < durationMs(lasts);
 }
 
@@ -135,7 +136,9 @@ function drawAction(
 /** Half of the actions follow on something that has just happened, because that is where bugs are. */
 function drawMoment(random: Random, before: Action): Action['at'] {
   const tookLeader = before.on === 'leader' && repertoire[before.do]?.takesMember;
-  const news = pick(random, 'revert', tookLeader ? 'election' : 'snapshot');
+  const logs = repertoire[before.do]?.logs;
+  const event = tookLeader ? 'election' : 'snapshot';
+  const news = pick(random, 'revert', logs ? `${logMoment}${pick(random, ...logs)}` : event);
   return pick(random, news, pick(random, '0ms', '100ms', '1s'));
 }
 

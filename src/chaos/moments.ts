@@ -1,8 +1,9 @@
 import { withElection } from '../cluster/cluster.ts';
 import type { Member } from '../cluster/member.ts';
 import { readCounter } from '../cluster/metrics.ts';
+import { nextLine } from '../cluster/next-line.ts';
 import { DrillError, exitCode, messageOf } from '../lib/errors.ts';
-import type { Action } from '../record/sequence.ts';
+import { type Action, logMoment } from '../record/sequence.ts';
 import type { Stage } from '../run/stage.ts';
 import { withRole } from '../run/step.ts';
 
@@ -29,6 +30,10 @@ export async function happened(
 ): Promise<void> {
   const { cluster, load } = stage;
   const last = begun.at(-1);
+  if (at.startsWith(logMoment)) {
+    using line = nextLine(cluster.members, at.slice(logMoment.length));
+    return await Promise.race([line.logged, until(stage, last, async () => line.isLogged())]);
+  }
   switch (at) {
     case 'recovery':
       return recovered(stage, begun);

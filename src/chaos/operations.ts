@@ -8,6 +8,7 @@ import { catchUpBySnapshot } from '../steps/catch-up-by-snapshot.ts';
 import { transferLeadership } from '../steps/transfer-leadership.ts';
 import type { ParameterTable, ParameterValues } from '../lib/parameters.ts';
 import { burstParameters, sendBurst } from './burst.ts';
+import { watchSlowlyOn } from './slow-watch.ts';
 
 /** What an action takes, so that actions at the same time do not defeat each other. */
 export interface Use {
@@ -18,9 +19,11 @@ export interface Use {
   /** It ends, or cannot be reverted, if the process of its member ends. */
   readonly needsProcess?: true;
   /** Only one action of these at a time. */
-  readonly alone?: 'cut' | 'shape' | 'membership' | 'burst';
+  readonly alone?: 'cut' | 'shape' | 'membership' | 'burst' | 'slow-watch';
   /** Settings to choose from, besides the defaults. */
   readonly settings?: readonly Readonly<Record<string, string>>[];
+  /** Text of the lines that etcd logs in the middle of it. */
+  readonly logs?: readonly [string, ...string[]];
   readonly needs?: 'disks' | 'newer-version';
   /** It has no duration. */
   readonly isMomentary?: true;
@@ -70,11 +73,13 @@ const table = {
   defragment: {
     title: ({ name }) => `Defragment ${name}`,
     effect: 'members were defragmented',
+    logs: ['defragmenting'],
     perform: (_, member) => member.admin.defragment(answersWithinMs),
   },
   compact: {
     title: ({ name }) => `Compact to the newest revision, and watch from there on ${name}`,
     effect: 'the keyspace was compacted',
+    logs: ['compact tree index', 'finished scheduled compaction'],
     async perform(stage, member) {
       const etcd = stage.client(member);
       const { revision } = await etcd.must({ kind: 'range', key: 'drill/compact' });
@@ -87,9 +92,17 @@ const table = {
   snapshot: {
     title: ({ name }) => `Download a snapshot from ${name}`,
     effect: 'snapshots were downloaded',
+    logs: ['sending database snapshot to client'],
     async perform(_, { client }) {
       for await (const _part of snapshot(client, { idleMs: answersWithinMs }));
     },
+  },
+  'slow-watch': {
+    title: ({ name }) => `Stop reading watches on ${name}`,
+    effect: 'watches fell behind',
+    alone: 'slow-watch',
+    prepares: true,
+    perform: (stage, member, _, begins) => watchSlowlyOn(stage, member, begins),
   },
   burst: {
     title: ({ name }) => `Send many writes to ${name}`,
@@ -104,6 +117,7 @@ const table = {
   'fall-behind': {
     title: ({ name }) => `Let ${name} fall behind until it needs a snapshot`,
     effect: 'members fell behind',
+    logs: ['receiving database snapshot', 'applying snapshot'],
     on: 'follower',
     isMomentary: true,
     takesMember: true,

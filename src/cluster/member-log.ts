@@ -23,6 +23,8 @@ export interface MemberLog extends AsyncDisposable {
   follow(output: Output): Promise<void>;
   /** The first and last lines since its last start: etcd reports an invalid flag first, and then prints pages of usage. */
   excerpt(): string[];
+  /** Passes on each new line, until the result is disposed. */
+  listen(listener: (line: string) => void): Disposable;
   /** Why etcd exited: the first fatal line since its last start, or else the last line. */
   lastWords(): Promise<string | undefined>;
 }
@@ -72,9 +74,12 @@ export function openMemberLog(
   let election: string | undefined;
   let whole: Promise<unknown> = Promise.resolve();
 
+  const listeners = new Set<(line: string) => void>();
+
   const onLine = (printed: string): void => {
     file?.write(`${withoutUnknownValue(printed)}\n`);
     const line = redact(inUsualFormat(printed));
+    for (const listener of listeners) listener(line);
     lines += 1;
     if (head.length < headLines) head.push(line);
     else tail.push(line);
@@ -123,6 +128,10 @@ export function openMemberLog(
         ...(isCut ? [fatal ?? ''] : []),
         ...tail,
       ];
+    },
+    listen(listener) {
+      listeners.add(listener);
+      return { [Symbol.dispose]: () => void listeners.delete(listener) };
     },
     async lastWords() {
       const limit = { milliseconds: wholeWithinMs, customTimers: patientTimers };

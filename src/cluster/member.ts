@@ -36,6 +36,8 @@ export interface Member extends FaultTarget, DiskOwner, AsyncDisposable {
   readonly hasNoLog?: true;
   /** The first and last lines of its log. */
   logExcerpt(): string[];
+  /** Passes on each new line of its log, across restarts, until the result is disposed. See `whenLogged`. */
+  onLog?(listener: (line: string) => void): Disposable;
 
   /** The running etcd process; throws if there is none. */
   process(): Promise<EtcdProcess>;

@@ -3,7 +3,7 @@ import { type Authorization, type Credentials, openAuthorization } from './autho
 import { authorizedCall } from './authorized-call.ts';
 import type { CallEnd } from './call.ts';
 import { classify } from './classify.ts';
-import { openConnection, type Connection, type Tls } from './connection.ts';
+import { openConnection, type Connection, smallWindowBytes, type Tls } from './connection.ts';
 import type { HttpAnswer } from './get-http.ts';
 import { encodeRequest } from './requests.ts';
 import { decodeResult } from './results.ts';
@@ -68,7 +68,16 @@ export function openClient(target: EtcdTarget): EtcdClient {
         await authorizedCall(caller, path, framed, { deadlineMs, metadata }),
       );
     },
-    watch: (request, options) => openWatch(caller, target.member, request, options),
+    watch(request, options) {
+      if (!options.isSlow) return openWatch(caller, target.member, request, options);
+      const own = openConnection(target.address, target.tls, smallWindowBytes);
+      const handle = openWatch({ ...caller, connection: own }, target.member, request, options);
+      const close = (): void => {
+        handle.close();
+        own.close();
+      };
+      return { ...handle, close, [Symbol.dispose]: close };
+    },
     [Symbol.asyncDispose]: async () => connection.close(),
   };
 }

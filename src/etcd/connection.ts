@@ -66,13 +66,20 @@ export interface Connection {
 /** Then another attempt starts in parallel: a lost SYN is resent only after a second. */
 const attemptMs = 1000;
 const maxAttempts = 3;
-const windowBytes = 16 << 20;
+const usualWindowBytes = 16 << 20;
+/** The initial window of HTTP/2. */
+export const smallWindowBytes = 65_535;
 /** In MB. Above Node's default of 10 in unsent requests, it refuses the answers, as if etcd had failed. */
 const maxSessionMemory = 1 << 20;
 
 const closingCodes = new Set<unknown>(['ECONNREFUSED', 'ECONNRESET', 'EPIPE']);
 
-export function openConnection(address: string, tls?: Tls): Connection {
+/** The member may send `windowBytes` that nobody has read yet. */
+export function openConnection(
+  address: string,
+  tls?: Tls,
+  windowBytes = usualWindowBytes,
+): Connection {
   let current: Session | undefined;
   let attempts: ClientHttp2Session[] = [];
   let nextAttempt: NodeJS.Timeout | undefined;

@@ -32,7 +32,7 @@ export interface WatchHandle extends Disposable {
   add(request: WatchRequest): void;
   /** Cancels one watch; a `canceled` record follows. */
   cancel(watchId: string): void;
-  /** Stops reading until `resume`, so that etcd has to wait once its buffers are full. */
+  /** Stops reading until `resume`. etcd soon has to wait if the stream `isSlow`. */
   pause(): void;
   resume(): void;
   /** Pings the connection: a broken one may not be noticed otherwise. */
@@ -48,6 +48,8 @@ export interface WatchOptions {
   readonly onRecord: (record: WatchRecord) => void;
   /** Called once, when the stream ends for any reason except `close()`. */
   readonly onEnd: (end: WatchEnd) => void;
+  /** It gets its own connection with a small window. The usual window would hold minutes of events. */
+  readonly isSlow?: boolean | undefined;
   /** See `RpcHandlers`. */
   readonly mostBytes?: number | undefined;
 }
@@ -64,6 +66,7 @@ export function openWatch(
   const unsent: Buffer[] = [];
   let stream: RpcStream | undefined;
   let session: Session | undefined;
+  let isPaused = false;
 
   const send = (framed: Buffer): void => {
     if (stream === undefined) unsent.push(framed);
@@ -95,6 +98,7 @@ export function openWatch(
       onEnd: options.onEnd,
       mostBytes: options.mostBytes,
     });
+    if (isPaused) stream.pause();
     for (const framed of unsent.splice(0)) stream.send(framed);
   });
 
@@ -102,8 +106,14 @@ export function openWatch(
     add,
     progress: () => send(progressFrame),
     cancel: (watchId) => send(cancelFrame(watchId)),
-    pause: () => stream?.pause(),
-    resume: () => stream?.resume(),
+    pause() {
+      isPaused = true;
+      stream?.pause();
+    },
+    resume() {
+      isPaused = false;
+      stream?.resume();
+    },
     alive: (withinMs) => answersPing(session, withinMs),
     close,
     [Symbol.dispose]: close,

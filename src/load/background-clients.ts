@@ -6,6 +6,7 @@ import { liveLeases } from './lease-clients.ts';
 import type { LoadTarget } from './load-target.ts';
 import { useLock } from './lock-clients.ts';
 import { recordedClient, type RecordedClient } from './recorded-client.ts';
+import { runSlowWatcher } from './slow-watcher.ts';
 import type { LoadSpec } from './spec.ts';
 import { tryPermissions, type UserCall } from './user-clients.ts';
 import type { LoadUser } from './users.ts';
@@ -40,7 +41,7 @@ export function startBackgroundClients(options: {
   readonly users?: { readonly all: readonly LoadUser[]; readonly onCall: (call: UserCall) => void };
 }): BackgroundClients {
   const { members, spec, seed, nowMs, sink, gate, onDefragmented, users } = options;
-  const { leases, lock, watches, compaction, defrag, prefix, deadlineMs } = spec;
+  const { leases, lock, watches, slowWatcher, compaction, defrag, prefix, deadlineMs } = spec;
   const stopping = new AbortController();
   const { signal } = stopping;
   const connections = openConnections();
@@ -92,6 +93,8 @@ export function startBackgroundClients(options: {
     const { onCall } = users;
     loops.push(tryPermissions(ofUsers, { ...recording, seed, signal, onCall }));
   }
+  if (slowWatcher !== false)
+    loops.push(runSlowWatcher(clients, { ...slowWatcher, spec, nowMs, sink, signal }));
   if (compaction !== false)
     loops.push(compactRegularly(compacting, { ...compaction, prefix, signal }));
   if (defrag !== false) {

@@ -43,6 +43,13 @@ const parts = {
   lock: z.strictObject({ clients: positive.max(10_000).default(3) }),
   /** Clients that open all kinds of watches. */
   watches: z.strictObject({ clients: positive.max(10_000).default(3) }),
+  /** A client that stops reading its watches until etcd has to wait, and then catches up. Off unless a drill sets it. */
+  slowWatcher: z.strictObject({
+    /** How many watches share its stream, each for one key of the load. */
+    watches: positive.max(10_000).default(240),
+    /** How long it reads nothing. */
+    pauseMs: positive.default(3000),
+  }),
   /** Compacts regularly, and keeps enough revisions to resume watches after a fault. */
   compaction: z.strictObject({
     everyMs: positive.default(2000),
@@ -79,6 +86,7 @@ export const loadSchema = z.strictObject({
   leases: z.union([off, parts.leases], orOff).prefault({}),
   lock: z.union([off, parts.lock], orOff).prefault({}),
   watches: z.union([off, parts.watches], orOff).prefault({}),
+  slowWatcher: z.union([off, parts.slowWatcher], orOff).default(false),
   compaction: z.union([off, parts.compaction], orOff).prefault({}),
   defrag: z.union([off, parts.defrag], orOff).prefault({}),
   /** Tests what several users may do, on clusters with authentication. */
@@ -128,6 +136,7 @@ function fieldsOf([name]: readonly PropertyKey[]): readonly string[] {
     case 'leases':
     case 'lock':
     case 'watches':
+    case 'slowWatcher':
     case 'compaction':
     case 'defrag':
       return Object.keys(parts[name].shape);

@@ -10,8 +10,6 @@ import { sleep } from '../lib/wait.ts';
 const shortestMs = 500;
 const longestMs = 3000;
 const tickMs = 250;
-/** A slow client reads in one of so many ticks. */
-const readEvery = 5;
 
 /** A member with its etcd version, which decides the kinds of watches. */
 export interface WatchedMember {
@@ -50,15 +48,11 @@ export async function openWatches(
   };
   const hold = async (stream: WatchStream, kind: WatchKind, version: string): Promise<void> => {
     const untilMs = nowMs() + shortestMs + random.integer(longestMs - shortestMs);
-    for (let tick = 0; nowMs() < untilMs && !signal.aborted; tick += 1) {
+    while (nowMs() < untilMs && !signal.aborted) {
       // Without a last notification, events missing at the end would go unnoticed.
       const isClosing = untilMs - nowMs() <= 2 * tickMs;
       const canAsk = supports(version, 'watch progress requests');
       if (kind === 'progress' || (isClosing && canAsk)) stream.progress();
-      if (kind === 'slow') {
-        if (isClosing || tick % readEvery === readEvery - 1) stream.resume();
-        else stream.pause();
-      }
       await sleep(Math.max(1, Math.min(tickMs, untilMs - nowMs())), signal);
     }
     stream[Symbol.dispose]();

@@ -15,7 +15,6 @@ import { keysOf, type LoadSpec } from './spec.ts';
  * - `many`: several watches on one stream, for single keys and ranges;
  * - `resumed`: closed, and opened again after the last revision received;
  * - `filtered`: without puts, or without deletes;
- * - `slow`: from an old revision, by a client that reads only now and then;
  * - `compacted`: from the first revision, which is usually compacted, and again from the oldest one left.
  */
 export const watchKinds = [
@@ -28,7 +27,6 @@ export const watchKinds = [
   'many',
   'resumed',
   'filtered',
-  'slow',
   'compacted',
 ] as const;
 export type WatchKind = (typeof watchKinds)[number];
@@ -72,8 +70,6 @@ export function watchRequests(
       return [{ ...every, prevKv: true }];
     case 'filtered':
       return [{ ...every, filter: random.integer(2) === 0 ? 'noput' : 'nodelete' }];
-    case 'slow':
-      return [{ ...every, startRevision: back(manyRevisions), prevKv: true }];
     case 'compacted':
       return [{ ...every, startRevision: 1 }];
     case 'fragment':

@@ -21,7 +21,7 @@ export interface WatchStream extends Disposable {
   /** Stops reading until `resume`. */
   pause(): void;
   resume(): void;
-  /** Waits until etcd has created the first watch; throws if the stream ends before. */
+  /** Waits until etcd has created every watch so far; throws if the stream ends before. */
   created(options: { readonly withinMs: number; readonly signal?: AbortSignal }): Promise<void>;
   /** Waits for an event of `revision` or later; throws if the stream ends before. */
   reaches(
@@ -37,6 +37,8 @@ export interface WatchStreamOptions {
   readonly sink: HistorySink;
   /** Prefix of its name, without spaces: `timeline` for `timeline-1`. */
   readonly label: string;
+  /** See `WatchOptions`. */
+  readonly isSlow?: boolean | undefined;
   /** Called once, when it ends or is closed. */
   readonly onEnd?: (name: string) => void;
 }
@@ -46,14 +48,14 @@ let opened = 0;
 export function openWatchStream(
   client: EtcdClient,
   request: WatchRequest,
-  { nowMs, sink, label, onEnd }: WatchStreamOptions,
+  { nowMs, sink, label, isSlow, onEnd }: WatchStreamOptions,
 ): WatchStream {
   const name = `${label}-${++opened}`;
   const { member } = client.target;
   let seenRevision = 0;
   let headerRevision = 0;
   let compactRevision: number | undefined;
-  let isCreated = false;
+  let uncreated = 1;
   let ended: string | undefined;
 
   let tellEnd = onEnd;
@@ -63,7 +65,7 @@ export function openWatchStream(
   };
   const onRecord = (record: WatchRecord): void => {
     sink.watch(record);
-    if (record.kind === 'created') isCreated = true;
+    if (record.kind === 'created') uncreated -= 1;
     if (record.kind === 'canceled') ended = whyCanceled(record);
     compactRevision ??= record.compactRevision;
     headerRevision = Math.max(headerRevision, record.revision);
@@ -72,6 +74,7 @@ export function openWatchStream(
   const handle = client.watch(request, {
     stream: name,
     nowMs,
+    isSlow,
     onRecord,
     onEnd(end) {
       ended = end?.message ?? 'ended by etcd';
@@ -97,11 +100,14 @@ export function openWatchStream(
     seenRevision: () => seenRevision,
     resumeRevision: () => compactRevision ?? (seenRevision > 0 ? seenRevision + 1 : undefined),
     headerRevision: () => headerRevision,
-    add: (added) => handle.add(added),
+    add(added) {
+      uncreated += 1;
+      handle.add(added);
+    },
     progress: () => handle.progress(),
     pause: () => handle.pause(),
     resume: () => handle.resume(),
-    created: (options) => until(`the watch ${name} on ${member}`, options, () => isCreated),
+    created: (options) => until(`the watch ${name} on ${member}`, options, () => uncreated === 0),
     reaches: (revision, options) =>
       until(
         `an event of revision ${revision} on the watch ${name} on ${member}`,

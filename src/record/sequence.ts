@@ -6,14 +6,19 @@ export const moments = ['recovery', 'revert', 'election', 'snapshot'] as const;
 
 const duration = z.string().regex(durationPattern, 'expected a duration such as "500ms"');
 
+/** Begins a moment that is a line in a log. */
+export const logMoment = 'log:';
+
+const logLine = z.string().startsWith(logMoment);
+
 /** One fault or operation of a sequence. */
 export const action = z.strictObject({
   /**
    * When it begins: this long after the previous action took effect, or as soon as something has happened since then.
    * `recovery`: every fault is over, and all members agree; `revert`: the previous action is over; `election`: there is
-   * a new leader; `snapshot`: a member received a snapshot from the leader.
+   * a new leader; `snapshot`: a member received a snapshot from the leader; `log:TEXT`: a member logged a line with this text.
    */
-  at: z.union([z.enum(moments), duration]),
+  at: z.union([z.enum(moments), duration, logLine]),
   /** A fault of `drill fault list`, or an operation. */
   do: z.string(),
   /**

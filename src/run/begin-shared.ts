@@ -56,6 +56,7 @@ export const guestLoad = (spec: LoadSpec): LoadSpec => ({
   leases: spec.leases && { ...spec.leases, clients: 1 },
   lock: spec.lock && { clients: 1 },
   watches: false,
+  slowWatcher: false,
   compaction: false,
   defrag: false,
   users: false,

@@ -279,12 +279,21 @@ const notApplicable = ({ name, version }: VersionedTarget) =>
     since,
   }));
 
-const describe = ({ mix, leases, lock, watches, compaction, defrag }: LoadSpec): string =>
+const describe = ({
+  mix,
+  leases,
+  lock,
+  watches,
+  slowWatcher,
+  compaction,
+  defrag,
+}: LoadSpec): string =>
   [
     ...Object.entries(mix).map(([kind, weight]) => `${weight} ${kind}`),
     ...(leases === false ? [] : [`${leases.clients} clients with leases`]),
     ...(lock === false ? [] : [`${lock.clients} clients with a lock`]),
     ...(watches === false ? [] : [`${watches.clients} clients that watch`]),
+    ...(slowWatcher === false ? [] : ['a slow watcher']),
     ...(compaction === false ? [] : ['compaction']),
     ...(defrag === false ? [] : ['defragmentation']),
   ].join(', ');

@@ -76,7 +76,7 @@ export function createStage(
     image: (version) => imageOf(version, images),
     probe: (members) => startProbe(members, nowMs, (operation) => sink.operation(operation)),
     client,
-    watch(member, request): StageWatch {
+    watch(member, request, { isSlow } = {}): StageWatch {
       let stream: WatchStream | undefined;
       undo.defer(`close a watch at ${member.name}`, async () => stream?.[Symbol.dispose]());
       const own = (asked: WatchRequest) => {
@@ -85,7 +85,7 @@ export function createStage(
       };
       const options = { nowMs, sink: hasOthers ? ownWatches(sink) : sink, label: 'timeline' };
       const onEnd = (name: string) => observe('watch-stream', { stream: name, isOpen: false });
-      const opened = openWatchStream(member.client, own(request), { ...options, onEnd });
+      const opened = openWatchStream(member.client, own(request), { ...options, isSlow, onEnd });
       if (opened.endedBy() === undefined)
         observe('watch-stream', { stream: opened.name, isOpen: true });
       stream = opened;

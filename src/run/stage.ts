@@ -63,8 +63,11 @@ export interface Stage {
   probe(members: readonly Member[]): AsyncDisposable;
   /** Single operations at one member, each recorded. */
   client(member: Member): RecordedClient;
-  /** Opens a recorded watch on one member, until disposed or the end of the run. */
-  watch(member: Member, request: WatchRequest): StageWatch;
+  /**
+   * Opens a recorded watch on one member, until disposed or the end of the run. With `isSlow`, its buffers are so small
+   * that etcd has to wait during a `pause`.
+   */
+  watch(member: Member, request: WatchRequest, options?: { readonly isSlow?: boolean }): StageWatch;
   /** Grants leases with one key each, and keeps them alive through `through` until disposed. */
   leases(
     through: readonly Member[],
@@ -99,6 +102,10 @@ export interface StageWatch extends Disposable {
   add(request: WatchRequest): void;
   /** Requests a progress notification (etcd 3.4 and later). */
   progress(): void;
+  /** Stops reading until `resume`. */
+  pause(): void;
+  /** Reads again. */
+  resume(): void;
   /** Waits until etcd confirms the watch. */
   created(within?: Duration): Promise<void>;
   /** Waits for an event of `revision` or later. */

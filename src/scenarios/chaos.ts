@@ -54,8 +54,12 @@ export default scenario(
         throw new DrillError(
           '`remove-member` removes only members that were added. Choose `actions=add-member,remove-member`.',
         );
-      // Members that return soon need a snapshot from the leader.
-      return { snapshotCount: 100, catchUpEntries: 20 };
+      // Members that return soon need a snapshot from the leader, and a compaction lasts long enough to be interrupted.
+      return {
+        snapshotCount: 100,
+        catchUpEntries: 20,
+        portableFlags: ['--compaction-batch-limit=100'],
+      };
     },
     // Old watches survive until `compact` is drawn.
     load: { compaction: false },

@@ -39,7 +39,8 @@ test('does one thing at a time if asked', () => {
 });
 
 test('rarely takes a quorum away', () => {
-  const groups = sequences.flatMap((sequence) => {
+  const byChance = seeds.map((seed) => draw(seed, { known: undefined }));
+  const groups = [...sequences, ...byChance].flatMap((sequence) => {
     const starts = sequence.flatMap(({ at }, index) => (at === 'recovery' ? [index] : []));
     return starts.map((from, index) => sequence.slice(from, starts[index + 1]));
   });
@@ -83,6 +84,26 @@ test('prefers combinations that no run had', () => {
     return new Set(known).size;
   };
   expect(distinct(true)).toBeGreaterThan(1.2 * distinct(false));
+});
+
+test('acts on a line of the log only after an operation that logs it', () => {
+  const causes = sequences.flatMap((sequence) =>
+    sequence.flatMap(({ at }, index) =>
+      at.startsWith('log:') ? `${sequence[index - 1]?.do} ${at}` : [],
+    ),
+  );
+  expect([...new Set(causes)].toSorted()).toEqual([
+    'compact log:compact tree index',
+    'compact log:finished scheduled compaction',
+    'defragment log:defragmenting',
+    'fall-behind log:applying snapshot',
+    'fall-behind log:receiving database snapshot',
+    'snapshot log:sending database snapshot to client',
+  ]);
+});
+
+test('draws the slow watcher', () => {
+  expect(sequences.flat().map(({ do: name }) => name)).toContain('slow-watch');
 });
 
 test('leaves moments to chance if asked', () => {

@@ -292,6 +292,14 @@ describe('`--cluster`', () => {
     });
   });
 
+  test('keeps the portable flags of the user beside those of the drill', async () => {
+    const cell = await settled('chaos', 'portableFlags=["--initial-corrupt-check=true"]');
+    expect(cell?.spec.portableFlags).toEqual([
+      '--initial-corrupt-check=true',
+      '--compaction-batch-limit=100',
+    ]);
+  });
+
   test('adds flags of etcd to those of the drill', async () => {
     const cell = await settled('corruption', 'extraFlags=["--metrics=extensive"]');
     expect(cell?.spec).toMatchObject({

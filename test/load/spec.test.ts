@@ -16,6 +16,7 @@ test('every field has a default', () => {
     watches: { clients: 3 },
     compaction: { everyMs: 2000, keepRevisions: 500 },
     defrag: { everyMs: 8000 },
+    slowWatcher: false,
     users: true,
   });
   expect(loadSpec({ clients: 3, mix: { get: 1 } })).toMatchObject({ clients: 3, mix: { get: 1 } });

@@ -17,7 +17,6 @@ test('a version gets the kinds of watches that it supports', () => {
     'many',
     'resumed',
     'filtered',
-    'slow',
     'compacted',
   ]);
 });

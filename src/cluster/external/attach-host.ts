@@ -215,6 +215,7 @@ export async function attachHost(
     health: () => readHealth(client),
     ...(output === undefined && { hasNoLog: true }),
     logExcerpt: () => memberLog.excerpt(),
+    onLog: (listener) => memberLog.listen(listener),
     start,
     stop,
     kill: () => takeDown('killed', 'kill'),

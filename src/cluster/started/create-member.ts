@@ -226,6 +226,7 @@ export async function createMember(
     },
     health: () => readHealth(client),
     logExcerpt: () => log.excerpt(),
+    onLog: (listener) => log.listen(listener),
     start,
     stop,
     async kill() {

@@ -62,9 +62,11 @@ export function etcdCommand(
   ];
 }
 
-/** Older releases work without this flag, in their own way. */
+/** Older releases work without these flags, in their own way. */
+const optionalFlags = ['snapshot-catchup-entries', 'compaction-batch-limit'];
+
 const isIgnored = (flag: string, known: ReadonlySet<string>): boolean =>
-  flagName(flag) === 'snapshot-catchup-entries' && spellingOf(flag, known) === undefined;
+  optionalFlags.includes(flagName(flag)) && spellingOf(flag, known) === undefined;
 
 /** Names the flags that this etcd runs without. */
 export const flagWarnings = (

@@ -1,6 +1,6 @@
 import { beginDisposable } from '../../../lib/begin.ts';
 import { outOfMemory } from '../../../record/journal/recorded-run.ts';
-import { openMemberLog } from '../../member-log.ts';
+import { type MemberLog, openMemberLog } from '../../member-log.ts';
 import type { MemberState } from '../../member.ts';
 import type { MemberAttachment } from '../attachment.ts';
 import { withoutRequests } from '../without-requests.ts';
@@ -17,7 +17,7 @@ export interface TrackedEtcd {
   /** Records what drill does. After `starting`, the next container counts as `running`. */
   become(state: 'stopped' | 'starting', sinceMs?: number): void;
   readonly hasLog: boolean;
-  logExcerpt(): string[];
+  readonly log: Pick<MemberLog, 'excerpt' | 'listen'>;
 }
 
 /** The kubelet reports a start this late, and etcd may have voted since. */
@@ -73,7 +73,7 @@ export async function trackEtcd(
   await beginDisposable(undo, `stop watching ${name}`, () =>
     watchPod(where, { look, stalled, fail }),
   );
-  return { pod: () => pod, state: () => state, become, hasLog, logExcerpt: () => log.excerpt() };
+  return { pod: () => pod, state: () => state, become, hasLog, log };
 }
 
 /** In the words that checks know from containers. A pod that is gone has no exit code, and may have been deleted. */
