@@ -21,7 +21,9 @@ const shortRun = z.object({
 const measured = new Map(readMeasured());
 for (const path of process.argv.slice(2)) {
   const run = shortRun.parse(JSON.parse(readFileSync(path, 'utf8')));
-  const short = run.command.includes(' --short') && !run.command.includes(' --control');
+  // Regression drills have only one length.
+  const isShort = run.command.includes(' --short') || run.drill.startsWith('regression/');
+  const short = isShort && !run.command.includes(' --control');
   if (!short || run.outcome !== 'held') {
     console.error(`${path}: skipped, because it is not a passed run with --short (${run.command})`);
     continue;

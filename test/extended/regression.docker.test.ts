@@ -63,3 +63,36 @@ test('etcd 3.7.5 does not lose it', async () => {
     ]),
   );
 });
+
+/** The exit code and the failed checks of a regression drill. */
+async function resultOf(bug: string, etcd: string) {
+  await using run = await startRun([`regression/${bug}`, '--etcd', etcd]);
+  const { exitCode } = await run.ended;
+  const failed = run.json().verdicts.filter(({ status }) => status === 'violated');
+  return { exitCode, failed: failed.map(({ assertion }) => assertion) };
+}
+
+test.for([
+  ['14571', 'go:3.5.5', 'converges'],
+  ['17529', 'go:3.5.5', 'watch.reliable'],
+  ['17780', 'deb:bookworm', 'converges'],
+  ['19179', 'deb:trixie', 'watch.reliable'],
+  ['20271', 'deb:trixie', 'converges'],
+  ['22376', 'go:3.7.5', 'durable'],
+] as const)('regression/%s fails on %s', async ([bug, etcd, check]) => {
+  expect(await resultOf(bug, etcd)).toEqual({
+    exitCode: 1,
+    failed: expect.arrayContaining([check]),
+  });
+});
+
+test.for([
+  ['14571', 'go:3.7.5'],
+  ['17529', 'go:3.7.5'],
+  ['17780', 'go:3.7.5'],
+  ['19179', 'go:3.7.5'],
+  ['20271', 'go:3.7.5'],
+  ['22376', 'deb:bookworm'],
+] as const)('regression/%s passes on %s', async ([bug, etcd]) => {
+  expect(await resultOf(bug, etcd)).toEqual({ exitCode: 0, failed: [] });
+});
