@@ -55,6 +55,10 @@ test('a leader that is starved of CPU logs a slow sync, but has no slow disk', a
   expect(causesIn(await explained(logs))).toEqual(['?']);
 });
 
+test('a quiet follower is not frozen because the probes of a starved leader time out', async () => {
+  expect(causesIn(await explained(recorded('starved-prober')))).toEqual(['?']);
+});
+
 describe.each(runs)('%s', (name, truth) => {
   const logs = recorded(name);
 

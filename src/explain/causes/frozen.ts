@@ -29,7 +29,9 @@ export const frozen = (facts: Facts): Finding[] =>
       const silence = silenceBefore(log, first.startMs);
       if (log.find('start', silence.startMs + 1, first.startMs + wakingMs).length > 0) return [];
       const signs = replacedUnawares(log, silence, facts) ?? lostByPeers(log, silence, facts);
-      return signs ? finding(log, silence, first, signs) : [];
+      const found = signs && finding(log, silence, first, signs);
+      // A starved peer also times out, on a member that is only quiet.
+      return found && found.endMs - found.startMs >= electionMsOf(log) ? found : [];
     });
   });
 
