@@ -19,8 +19,9 @@ beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), 'etcd-drill-wrapper-'));
   clone = join(folder, 'a clone');
   mkdirSync(join(clone, 'src/cli'), { recursive: true });
-  copyFileSync(new URL('../../../drill', import.meta.url), join(clone, 'drill'));
   mkdirSync(join(clone, 'package'));
+  for (const file of ['drill', 'package/node-version'])
+    copyFileSync(new URL(`../../../${file}`, import.meta.url), join(clone, file));
   mkdirSync(join(clone, 'images'));
   writeFileSync(join(clone, 'src/cli/main.ts'), main);
   writeFileSync(join(clone, 'package/build.ts'), bundler);
