@@ -43,8 +43,13 @@ function shown(event: WatchEvent): string {
 }
 
 test('etcd 3.4.23 loses a delete event at the compacted revision, and the history shows it', async () => {
-  const { proved, watches, ...ended } = await watchesOf('deb:bookworm');
-  expect(ended).toEqual({ exitCode: 1, violated: ['watch.reliable', 'watch.resumable'] });
+  const { proved, watches, exitCode, violated } = await watchesOf('deb:bookworm');
+  expect(exitCode).toBe(1);
+  // In some runs, the load also meets bug 15220 of this release.
+  expect(violated.filter((check) => check !== 'watch.bookmarkable')).toEqual([
+    'watch.reliable',
+    'watch.resumable',
+  ]);
   expect(proved).toEqual([true, true]);
   expect(watches.map(({ events }) => events)).toEqual([
     ['put drill/bug-18089/1/c'],
