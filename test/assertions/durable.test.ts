@@ -567,3 +567,28 @@ describe('a write whose event a watch dropped', () => {
     expect(judged(more, [putEvent('k/2', 11)]).status).toBe('violated');
   });
 });
+
+test.each([
+  [3, false],
+  [2, true],
+])(
+  'without watchers, a key of revision %i after its rewrite at 3 is a loss: %s',
+  (revision, isLost) => {
+    const success = [
+      { kind: 'delete', key: 'k/2', end: '\0' },
+      { kind: 'put', key: 'k/2', value: 'value-3' },
+    ] as const;
+    const results = [
+      { kind: 'delete', revision: 3, deleted: 1 },
+      { kind: 'put', revision: 3 },
+    ] as const;
+    const rewrite = ok(
+      { kind: 'txn', compare: [], success, failure: [] },
+      { kind: 'txn', revision: 3, succeeded: true, results },
+      { at: 20 },
+    );
+    const read = page('\0', [keyValue('k/2', revision)], 1, 100);
+    const verdict = judge(runOf({ operations: [...puts(2), rewrite, read] }));
+    expect(verdict.status === 'violated').toBe(isLost);
+  },
+);

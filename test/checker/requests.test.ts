@@ -178,6 +178,8 @@ describe('a transaction that changes a key twice', () => {
     const kv = { ...keyValue('b', 3), createRevision: 2, version: 2 };
     const events = [{ type: 'put', kv, prev } as const, { ...deleted, prev }];
     expect(brokenBy([write, remove], events)).toEqual([]);
+    const withOwnPut = events.with(1, { ...deleted, prev: kv });
+    expect(brokenBy([write, remove], withOwnPut)).toEqual(['watch.prevkv']);
   });
 
   test.for([
