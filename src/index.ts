@@ -97,7 +97,11 @@ export { awaitLag } from './steps/await-lag.ts';
 export { type BackedUp, backUp, backUpHealthy } from './steps/back-up.ts';
 export { catchUpBySnapshot, snapshotsReceived } from './steps/catch-up-by-snapshot.ts';
 export { compactNow } from './steps/compact-now.ts';
-export { crashInCompaction, smallCompactionBatches } from './steps/crash-in-compaction.ts';
+export {
+  crashInCompaction,
+  lightLoad,
+  smallCompactionBatches,
+} from './steps/crash-in-compaction.ts';
 export { cutPower } from './steps/cut-power.ts';
 export { defragmentInTurn } from './steps/defragment-in-turn.ts';
 export { deleteAndRewrite } from './steps/delete-and-rewrite.ts';

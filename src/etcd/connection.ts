@@ -74,7 +74,7 @@ const maxSessionMemory = 1 << 20;
 
 const closingCodes = new Set<unknown>(['ECONNREFUSED', 'ECONNRESET', 'EPIPE']);
 
-/** The member may send `windowBytes` that nobody has read yet. */
+/** `windowBytes` is the flow-control window: how much unread data the member may send. */
 export function openConnection(
   address: string,
   tls?: Tls,

@@ -224,6 +224,6 @@ export function slugOf(name: string): string {
   return `${slug.slice(0, longestSlug)}-${hash}`.replaceAll(/-+/g, '-');
 }
 
-/** Whether a stage starts a cluster of its own, and so needs a Docker Engine. */
+/** Whether a stage starts a separate cluster, and so needs a Docker Engine. */
 export const startsCluster = ({ rehearse, exercise }: Stage): boolean =>
   (rehearse ?? exercise) !== undefined;

@@ -181,7 +181,7 @@ export async function runGameDay(
   } catch (error) {
     if (!(error instanceof DrillError)) throw error;
     if (error.code === exitCode.notRemoved) day.left = error.message;
-    // A stop interrupts the commands that prepare the cluster, which is no failure of theirs.
+    // A stop interrupts the commands that prepare the cluster. Do not report that as their failure.
     const reason = day.left ?? (stop.signal.aborted ? String(stop.signal.reason) : error.message);
     Object.assign(day, { state: 'not-started', reason });
   }

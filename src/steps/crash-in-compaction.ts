@@ -3,6 +3,7 @@ import { nextLine } from '../cluster/next-line.ts';
 import type { ClusterSpecInput } from '../cluster/spec.ts';
 import { exitCode } from '../lib/errors.ts';
 import { eventually } from '../lib/wait.ts';
+import type { LoadSpecInput } from '../load/spec.ts';
 import type { Stage } from '../run/stage.ts';
 import { requireMajorityWithoutOne } from './require-majority-without-one.ts';
 import { whenLogged } from './when-logged.ts';
@@ -16,14 +17,23 @@ export const smallCompactionBatches = {
   backendBatchIntervalMs: 600_000,
 } satisfies ClusterSpecInput;
 
+/** The load for `crashInCompaction`. Each revision takes a batch, and the end of a lease would make etcd commit. */
+export const lightLoad = {
+  ratePerSecond: 100,
+  compaction: false,
+  defrag: false,
+  leases: false,
+  lock: false,
+  watches: false,
+} satisfies LoadSpecInput;
+
 const withinMs = 30_000;
 const finished = 'finished scheduled compaction';
 const resumed = 'resume scheduled compaction';
 
 /**
  * Compacts to `revision`, kills a follower after its last batch, and starts it again. Resolves with that follower. Reports with
- * `trigger` whether it had to resume the compaction. Requires `smallCompactionBatches`, etcd 3.4 or later, and a load without leases and
- * locks, because the end of a lease also makes etcd commit.
+ * `trigger` whether it had to resume the compaction. Requires `smallCompactionBatches`, `lightLoad`, and etcd 3.4 or later.
  */
 export async function crashInCompaction(stage: Stage, revision: number): Promise<Member> {
   const { cluster, client, step, trigger, random } = stage;

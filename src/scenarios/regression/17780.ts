@@ -3,6 +3,7 @@ import {
   crashInCompaction,
   durable,
   endWithDeletions,
+  lightLoad,
   membersSurvive,
   scenario,
   smallCompactionBatches,
@@ -15,15 +16,7 @@ export default scenario(
       'Kill a follower during a compaction that ends in deletions. Its revision must not decrease (etcd #17780).',
     matrix: { members: [3, 5, 7] },
     cluster: smallCompactionBatches,
-    // Each revision takes a batch, and an expired lease would write after the deletions.
-    load: {
-      ratePerSecond: 100,
-      compaction: false,
-      defrag: false,
-      leases: false,
-      lock: false,
-      watches: false,
-    },
+    load: lightLoad,
     assertions: [triggered(), membersSurvive(), durable(), converges()],
   },
   async (stage) => {

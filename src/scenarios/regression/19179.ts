@@ -3,6 +3,7 @@ import {
   crashInCompaction,
   durable,
   endWithDeletions,
+  lightLoad,
   membersSurvive,
   scenario,
   smallCompactionBatches,
@@ -17,15 +18,7 @@ export default scenario(
       'Kill a follower during a compaction to a deletion. A watch from that revision must still deliver the deletion (etcd #19179).',
     matrix: { members: [3, 5, 7] },
     cluster: smallCompactionBatches,
-    // Each revision takes a batch.
-    load: {
-      ratePerSecond: 100,
-      compaction: false,
-      defrag: false,
-      leases: false,
-      lock: false,
-      watches: false,
-    },
+    load: lightLoad,
     assertions: [triggered(), membersSurvive(), durable(), converges()],
   },
   async (stage) => {
