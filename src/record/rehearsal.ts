@@ -55,6 +55,7 @@ export const rehearsal = z.object({
   manifest: z
     .looseObject({
       takenAt: z.string(),
+      isRescued: z.literal(true).optional().describe('`takenAt` is the time of a rescue'),
       clusterId: z.string(),
       survivor: z.literal(true).optional().describe('Its member had no leader'),
       lostKeys: z.int().optional().describe('Keys that etcd counted, but had lost'),

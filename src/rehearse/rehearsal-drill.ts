@@ -10,7 +10,7 @@ import type { BareStage } from '../run/bare-stage.ts';
 import type { BareScenario } from '../run/scenario.ts';
 import type { SnapshotSummary } from '../backup/snapshot/open-snapshot.ts';
 import type { PrefixCounts } from '../backup/snapshot/prefixes.ts';
-import type { Manifest } from '../backup/take/manifest.ts';
+import { isRescued, type Manifest } from '../backup/take/manifest.ts';
 import { hadOtherWrites } from '../backup/take/other-history.ts';
 import { disagreements } from '../backup/take/verify-backup.ts';
 import { found } from './found.ts';
@@ -142,7 +142,7 @@ function factsOfFile({
   const { prefixes, kubernetes: _, copy: _copy, ...summary } = snapshot;
   return {
     snapshot: summary,
-    manifest: manifest ?? null,
+    manifest: manifest ? { ...manifest, ...(isRescued(manifest) && { isRescued: true }) } : null,
     manifestErrors: manifest === undefined ? [] : disagreements(snapshot, manifest),
     quota: { bytes: quotaBytes ?? defaultQuotaBytes, isDefault: quotaBytes === undefined },
     prefixes: prefixRows(prefixes, undefined),

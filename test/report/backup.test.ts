@@ -3,7 +3,7 @@ import { runJsonOf } from '../../src/report/formats/run-json.ts';
 import { reportModel } from '../../src/report/model.ts';
 import { renderReport } from '../../src/report/page/render.ts';
 import { hostile } from '../fixtures/hostile-run.ts';
-import { rehearsal, rehearsedRun } from '../fixtures/rehearsal.ts';
+import { manifest, rehearsal, rehearsedRun } from '../fixtures/rehearsal.ts';
 import { shownOnTerminal as terminal } from '../fixtures/screen.ts';
 
 describe('the report of a rehearsal', () => {
@@ -28,6 +28,13 @@ describe('the report of a rehearsal', () => {
   test('has the facts about the backup in run.json', () => {
     expect(runJsonOf(reportModel(run)).backup).toEqual(rehearsal);
   });
+});
+
+test('does not show the time of a rescue as the age of its data', () => {
+  expect(renderReport(rehearsedRun())).toContain('backup of 2026-01-14');
+  const page = renderReport(rehearsedRun({ manifest: { ...manifest, isRescued: true } }));
+  expect(page).toContain('backup rescued at 2026-01-14');
+  expect(page).not.toMatch(/backup of 2026|>taken</);
 });
 
 test('warns about an empty backup', () => {

@@ -14,7 +14,8 @@ export function backupSection({ backup }: ReportModel): Safe | null {
         path: snapshot.path,
         size: `${bytes(snapshot.sizeBytes)} (${count(snapshot.sizeBytes)} bytes)`,
         'SHA-256 of the database': snapshot.sha256,
-        taken: manifest === null ? 'unknown, no manifest' : instant(manifest.takenAt),
+        [manifest?.isRescued ? 'rescued' : 'taken']:
+          manifest === null ? 'unknown, no manifest' : instant(manifest.takenAt),
         'cluster id': manifest?.clusterId ?? 'unknown, no manifest',
       })}
       ${facts('Keyspace', {

@@ -22,8 +22,10 @@ export function hero(model: ReportModel): Safe {
   );
 }
 
-const backupName = ({ manifest, snapshot }: Rehearsal): string =>
-  manifest === null ? basename(snapshot.path) : `backup of ${instant(manifest.takenAt)}`;
+function backupName({ manifest, snapshot }: Rehearsal): string {
+  if (manifest === null) return basename(snapshot.path);
+  return `backup ${manifest.isRescued ? 'rescued at' : 'of'} ${instant(manifest.takenAt)}`;
+}
 
 /** The result and its reasons. `facts` join the line above them, and `rest` follows. */
 export function verdictHeader(model: ReportModel, facts: readonly string[], rest: Safe): Safe {
