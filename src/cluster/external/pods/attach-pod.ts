@@ -34,7 +34,7 @@ export async function attachPod(
   const { name, lacks } = found;
   const { hasNoLog: _, ...endpoint } = await attachEndpoint(found, attachment);
   const guard = guardStop(found, quorum);
-  const etcd = await trackEtcd(name, where, attachment, () => {
+  const etcd = await trackEtcd(found, where, attachment, () => {
     guard.release();
     starts.add(member);
   });

@@ -3,10 +3,12 @@ import { outOfMemory } from '../../../record/journal/recorded-run.ts';
 import { type MemberLog, openMemberLog } from '../../member-log.ts';
 import type { MemberState } from '../../member.ts';
 import type { MemberAttachment } from '../attachment.ts';
+import type { SurveyedMember } from '../survey.ts';
 import { withoutRequests } from '../without-requests.ts';
 import { ask, ifStatus, pathOf, type PodName } from './api.ts';
 import { etcdContainerOf, etcdStatusOf } from './etcd-container.ts';
 import type { Pod } from './objects.ts';
+import { isInScript } from './start-script.ts';
 import { logOfPod, watchPod } from './watch-pod.ts';
 
 /** The etcd in a pod, through all its restarts and all instances of the pod. */
@@ -25,7 +27,7 @@ const reportedAfterMs = 2000;
 
 /** Records the exits, the starts and the log of a member, until the run ends. */
 export async function trackEtcd(
-  name: string,
+  { name, invocation }: Pick<SurveyedMember, 'name' | 'invocation'>,
   where: PodName,
   { undo, logFolder, nowMs, write, fail }: MemberAttachment,
   onStart: () => void,
@@ -70,8 +72,10 @@ export async function trackEtcd(
   };
   const stalled = (lastedMs: number): void =>
     write({ type: 'stall', t: nowMs(), where: 'Kubernetes', lastedMs });
+  const isStillInScript = async (): Promise<boolean> =>
+    invocation !== undefined && isInScript({ where, container: etcdContainerOf(pod), invocation });
   await beginDisposable(undo, `stop watching ${name}`, () =>
-    watchPod(where, { look, stalled, fail }),
+    watchPod(where, { look, isInScript: isStillInScript, stalled, fail }),
   );
   return { pod: () => pod, state: () => state, become, hasLog, log };
 }

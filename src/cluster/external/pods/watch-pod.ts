@@ -15,6 +15,8 @@ const reportedWithinMs = 3000;
 export interface PodWatch {
   /** Gets the pod twice a second. */
   readonly look: (pod: Pod | undefined) => Promise<void>;
+  /** Whether a start script may still end a temporary etcd, and with it the forwards. */
+  readonly isInScript: () => Promise<boolean>;
   /** The way that every request to etcd takes has been slow or away for this long. */
   readonly stalled: (lastedMs: number) => void;
   /** Ends the run, because drill cannot tell any more what etcd does. */
@@ -22,7 +24,10 @@ export interface PodWatch {
 }
 
 /** Watches a pod, and the forwards to it. */
-export function watchPod(where: PodName, { look, stalled, fail }: PodWatch): AsyncDisposable {
+export function watchPod(
+  where: PodName,
+  { look, isInScript, stalled, fail }: PodWatch,
+): AsyncDisposable {
   const ended = new AbortController();
   const { signal } = ended;
   /** Since when requests may have failed on their way. */
@@ -38,7 +43,7 @@ export function watchPod(where: PodName, { look, stalled, fail }: PodWatch): Asy
   };
   const judge = async (reason: string): Promise<void> => {
     const sinceMs = performance.now();
-    const isBroken = await keepsRunning(where).catch(ifForUser);
+    const isBroken = await keepsRunning(where, isInScript).catch(ifForUser);
     if (isBroken) giveUp(reason, sinceMs);
   };
   let judging: Promise<void> | undefined;
@@ -71,9 +76,9 @@ export function watchPod(where: PodName, { look, stalled, fail }: PodWatch): Asy
 }
 
 /** A forward also fails while there is no pod, or no etcd in it. */
-async function keepsRunning(where: PodName): Promise<boolean> {
+async function keepsRunning(where: PodName, isInScript: PodWatch['isInScript']): Promise<boolean> {
   const before = runningId(await findPod(where));
-  if (before === undefined) return false;
+  if (before === undefined || (await isInScript())) return false;
   await pause(reportedWithinMs);
   return runningId(await findPod(where)) === before;
 }
