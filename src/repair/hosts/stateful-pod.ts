@@ -81,7 +81,7 @@ function refuseScript(): never {
 
 /** The image may have no shell, so each call starts a new container. */
 export async function runTool(
-  { etcd, image }: StatefulPod,
+  { etcd, image }: Pick<StatefulPod, 'etcd' | 'image'>,
   command: readonly string[],
 ): Promise<string> {
   const { where } = etcd;

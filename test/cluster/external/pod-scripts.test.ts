@@ -7,6 +7,7 @@ import { whyHookMayRemove } from '../../../src/cluster/external/pods/pre-stop-ho
 import { readEtcdPod } from '../../../src/cluster/external/pods/read-pod.ts';
 import { awaitScript, isInScript } from '../../../src/cluster/external/pods/start-script.ts';
 import { explainOutage } from '../../../src/diagnosis/down/explain-down.ts';
+import { runTool } from '../../../src/repair/hosts/stateful-pod.ts';
 import { startFakePods } from '../../fixtures/fake-pods.ts';
 import { temporaryFolder } from '../../fixtures/snapshots.ts';
 
@@ -92,6 +93,17 @@ describe('a temporary etcd', () => {
       expect(await isInScript(await readEtcdPod(pods.placeOf('etcd-0').pod))).toBe(false);
     },
   );
+});
+
+test('a tool that the image lacks fails at once, with the words of the kubelet', async () => {
+  const message = 'exec: "head": executable file not found in $PATH';
+  const ephemeralStatus = {
+    state: { waiting: { reason: 'RunContainerError', message } },
+    lastState: { terminated: { exitCode: 128, reason: 'StartError', message } },
+  };
+  await using pods = await startFakePods({ ephemeralStatus });
+  const etcd = await readEtcdPod(pods.placeOf('etcd-0').pod);
+  await expect(runTool({ etcd, image: 'etcd:3.6' }, ['head'])).rejects.toThrow(message);
 });
 
 describe('a `preStop` hook', () => {

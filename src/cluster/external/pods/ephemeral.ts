@@ -70,9 +70,11 @@ const literal = (text: string): string => text.replaceAll('$', () => '$$');
 /** Empty until the kubelet has seen it. */
 export async function stateOfEphemeral(where: PodName, name: string): Promise<ContainerState> {
   const pod = await findPod(where);
-  if (pod?.spec.ephemeralContainers?.some((each) => each.name === name))
-    return pod.status.ephemeralContainerStatuses?.find((each) => each.name === name)?.state ?? {};
-  throw new DrillError(`The pod ${where.name} was replaced while drill worked in it.`);
+  if (!pod?.spec.ephemeralContainers?.some((each) => each.name === name))
+    throw new DrillError(`The pod ${where.name} was replaced while drill worked in it.`);
+  const status = pod.status.ephemeralContainerStatuses?.find((each) => each.name === name);
+  // One whose program could not start shows as waiting, although it is never started again.
+  return status?.lastState?.terminated ? status.lastState : (status?.state ?? {});
 }
 
 /** The names of drill's containers for this purpose that run in a pod, whichever run added them. */
