@@ -7,7 +7,6 @@ import { guardStop } from '../guard-faults.ts';
 import type { Need } from '../limits.ts';
 import type { SurveyedMember } from '../survey.ts';
 import { kubectlText, type PodName } from './api.ts';
-import { etcdContainerOf } from './etcd-container.ts';
 import {
   allowStart,
   awaitGone,
@@ -18,7 +17,6 @@ import {
   podCommands,
 } from './lifecycle.ts';
 import { podShell } from './pod-shell.ts';
-import { awaitScript } from './start-script.ts';
 import { trackEtcd } from './track-etcd.ts';
 import { waitOnPod } from './wait-on-pod.ts';
 
@@ -79,9 +77,7 @@ export async function attachPod(
     if (etcd.state() === 'stopped') etcd.become('starting');
     await allowStart(where, 'fault');
     await waitOnPod(`etcd in the pod ${where.name} to start`, () => etcd.state() !== 'starting');
-    const container = etcdContainerOf(etcd.pod());
-    if (found.invocation)
-      await awaitScript({ where, container, invocation: found.invocation }, signal);
+    await etcd.awaitScript(signal);
     await starts.answered();
   };
 

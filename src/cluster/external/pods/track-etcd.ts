@@ -8,7 +8,8 @@ import { withoutRequests } from '../without-requests.ts';
 import { ask, ifStatus, pathOf, type PodName } from './api.ts';
 import { etcdContainerOf, etcdStatusOf } from './etcd-container.ts';
 import type { Pod } from './objects.ts';
-import { isInScript } from './start-script.ts';
+import { retried } from './retry.ts';
+import { awaitScript, isInScript } from './start-script.ts';
 import { logOfPod, watchPod } from './watch-pod.ts';
 
 /** The etcd in a pod, through all its restarts and all instances of the pod. */
@@ -18,6 +19,8 @@ export interface TrackedEtcd {
   state(): MemberState;
   /** Records what drill does. After `starting`, the next container counts as `running`. */
   become(state: 'stopped' | 'starting', sinceMs?: number): void;
+  /** Waits for the etcd that a start script starts last, and records that start. */
+  awaitScript(signal: AbortSignal): Promise<void>;
   readonly hasLog: boolean;
   readonly log: Pick<MemberLog, 'excerpt' | 'listen'>;
 }
@@ -72,12 +75,19 @@ export async function trackEtcd(
   };
   const stalled = (lastedMs: number): void =>
     write({ type: 'stall', t: nowMs(), where: 'Kubernetes', lastedMs });
+  const started = invocation && { where, container: etcdContainerOf(pod), invocation };
   const isStillInScript = async (): Promise<boolean> =>
-    invocation !== undefined && isInScript({ where, container: etcdContainerOf(pod), invocation });
+    started !== undefined && isInScript(started);
+  const awaitLastStart = async (signal: AbortSignal): Promise<void> => {
+    if (started === undefined || !(await retried(isStillInScript))) return;
+    await awaitScript(started, signal);
+    // Otherwise, its new counters would look like a crash of the temporary etcd.
+    if (state === 'running') become('running', nowMs(), 'after its start script');
+  };
   await beginDisposable(undo, `stop watching ${name}`, () =>
     watchPod(where, { look, isInScript: isStillInScript, stalled, fail }),
   );
-  return { pod: () => pod, state: () => state, become, hasLog, log };
+  return { pod: () => pod, state: () => state, become, awaitScript: awaitLastStart, hasLog, log };
 }
 
 /** In the words that checks know from containers. A pod that is gone has no exit code, and may have been deleted. */
