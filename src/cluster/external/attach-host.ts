@@ -31,8 +31,6 @@ const lookEveryMs = 500;
 const loggedWithinMs = 1500;
 /** A host that does not answer must not hold up the end of a run. */
 const lastLookMs = 4000;
-/** A kubelet may notice a manifest only after 20 s. */
-const startsWithinMs = 60_000;
 const stopWithinMs = 100_000;
 
 /** Attaches to a member that runs on a host of its own, through SSH. */
@@ -166,7 +164,7 @@ export async function attachHost(
     await session.must(service.start);
     const wait = {
       subject: `${name} to start`,
-      withinMs: startsWithinMs,
+      withinMs: service.startsWithinMs,
       code: exitCode.notRemoved,
     };
     // `watch` records a crash.

@@ -17,6 +17,8 @@ export interface HostService {
   readonly stop: string;
   /** The same as `start`, but repeatable: it ends with 0 once etcd starts. */
   readonly revive: string;
+  /** How long it may take from `start` until there is a process. */
+  readonly startsWithinMs: number;
 }
 
 export const isK3s = ({ processName }: Pick<HostEtcd, 'processName'>): boolean =>
@@ -39,6 +41,7 @@ function systemdUnit(name: string, etcd: HostEtcd): HostService {
     stop: stopUnit(name),
     revive: `isUp() { systemctl show -p ActiveState ${quoted(name)} | grep -qE '=(active|activating)$'; }
 { isUp || { ${start}; sleep 2; isUp; }; }${thenBound}`,
+    startsWithinMs: 60_000,
   };
 }
 
@@ -50,10 +53,17 @@ export const stoppedWith = ({ boundUnits = [], pid = 0 }: HostEtcd): string =>
   printf '%s\\n' "$unit"
 done`;
 
+/**
+ * A kubelet that uses the API server of its own host tries to delete the mirror pod there, and looks at no manifest while
+ * such a request hangs. That can go on until it restarts the API server, after about two minutes.
+ */
+const kubeletWithinMs = 240_000;
+
 function staticPod(manifest: string): HostService {
   const start = startStaticPod(manifest, 'fault');
   const stop = stopStaticPod(manifest, 'fault');
-  return { name: `static pod ${basename(manifest)}`, start, stop, revive: start };
+  const name = `static pod ${basename(manifest)}`;
+  return { name, start, stop, revive: start, startsWithinMs: kubeletWithinMs };
 }
 
 interface Pod {
