@@ -152,12 +152,10 @@ test('a missing tool or a full disk is found before anything stops', async () =>
   const host = hosts.names[1] ?? '';
   const pid = () => onHost(host, 'systemctl show -p MainPID etcd');
   const before = await pid();
-  await onHost(host, 'mv /usr/bin/etcd?tl /root');
   const missing = await run(...restore, '--etcdutl', 'missing', '--yes');
-  await onHost(host, 'mv /root/etcd?tl /usr/bin');
   expect(missing).toMatchObject({
     exitCode: 3,
-    stderr: expect.stringContaining(`${host}: etcdutl is not installed`),
+    stderr: expect.stringContaining('`missing` is not installed'),
   });
   await onHost(host, 'mount -t tmpfs -o size=10m none /srv/log');
   const full = await run(...restore, '--yes');

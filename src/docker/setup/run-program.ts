@@ -3,7 +3,7 @@ import { accessSync, constants } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { promisify } from 'node:util';
 import { quoted } from '../../lib/advice.ts';
-import { DrillError } from '../../lib/errors.ts';
+import { codeOf, DrillError } from '../../lib/errors.ts';
 
 export interface ProgramOptions {
   readonly cwd?: string;
@@ -28,11 +28,11 @@ export async function runProgram(
     });
     return stdout;
   } catch (error) {
-    throw new DrillError(
-      `\`${[program, ...args].map(quoted).join(' ')}\` ${complaint(error)}`,
-      undefined,
-      error,
-    );
+    const message =
+      codeOf(error) === 'ENOENT'
+        ? `\`${quoted(program)}\` is not installed.`
+        : `\`${[program, ...args].map(quoted).join(' ')}\` ${complaint(error)}`;
+    throw new DrillError(message, undefined, error);
   }
 }
 
@@ -59,7 +59,6 @@ function complaint(error: unknown): string {
     stderr?: string;
     stdout?: string;
   };
-  if (code === 'ENOENT') return 'is not installed.';
   const output = [stdout, stderr].join('\n').trim();
   const tail = output.split('\n').slice(-15).join('\n');
   return `failed (exit code ${code ?? 'unknown'})${tail === '' ? '.' : `. Last lines of its output:\n${tail}`}`;

@@ -15,7 +15,7 @@ test('reports a failed program with the end of its output', async () => {
 test('names a missing program', async () => {
   expect(hasProgram('sh')).toBe(true);
   expect(hasProgram('no-such-program')).toBe(false);
-  await expect(runProgram('no-such-program', [])).rejects.toThrow(
+  await expect(runProgram('no-such-program', ['version'])).rejects.toThrow(
     '`no-such-program` is not installed.',
   );
 });
