@@ -4,7 +4,8 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { type EtcdClient, openClient } from '../../src/etcd/client.ts';
 import { docker } from '../fixtures/docker/docker.ts';
 import { type StagingHosts, startStagingHosts } from '../fixtures/docker/staging-hosts.ts';
-import { drill, endingWithReasons } from '../fixtures/drill.ts';
+import { drill, endingWithReasons, startRun } from '../fixtures/drill.ts';
+import { metOnlyKnownBugs } from '../fixtures/met-only-known-bugs.ts';
 import { startOtherApplication } from '../fixtures/other-application.ts';
 import { temporaryFolder } from '../fixtures/snapshots.ts';
 import { until } from '../fixtures/until.ts';
@@ -15,8 +16,8 @@ let hosts: StagingHosts;
 let clients: EtcdClient[] = [];
 const withoutDocker = { DOCKER_HOST: `unix://${join(folder.path, 'no-engine.sock')}` };
 /** Runs `drill` with an `ssh` that knows the hosts, on a machine without Docker. */
-const onHosts = (...words: string[]) =>
-  drill(words, { env: { ...hosts.env, ...withoutDocker }, cwd: folder.path });
+const onHosts = (...words: string[]) => drill(words, options());
+const options = () => ({ env: { ...hosts.env, ...withoutDocker }, cwd: folder.path });
 
 beforeAll(async () => {
   hosts = await startStagingHosts('staging');
@@ -37,7 +38,7 @@ afterAll(async () => {
 test('finds the units with their certificates, and names what works there', async () => {
   const { stdout } = await onHosts('attach', file, '--save', file);
   expect(stdout).toMatch(/staging1.* etcd 3\.4\.\d+ +etcd\.service on staging1/);
-  expect(stdout).toContain('disk-full, flapping, kill');
+  expect(stdout).toContain('flapping, disk-full, evict, kill');
   // The private key stays on its host.
   expect(readFileSync(file, 'utf8')).toContain('host: staging1\n  ca: /etc/etcd/ca.pem');
 });
@@ -50,10 +51,12 @@ test.for(['partition', 'kill', 'pause', 'disk-full', 'leader-transfer', 'rolling
     const other = startOtherApplication(clients);
     // A short partition is inconclusive after a split vote, because it ends before the limit of the election.
     const length = name === 'partition' ? [] : ['--short'];
-    const run = await onHosts('run', name, ...length, '--on', file, '--yes');
+    await using run = await startRun([name, ...length, '--on', file, '--yes'], options());
+    const { exitCode, stdout } = await run.ended;
     const found = await other.stop();
-    expect(run.exitCode, endingWithReasons(run.stdout)).toBe(0);
-    expect(run.stdout).not.toContain('not as before');
+    // Debian's etcd 3.4 has some.
+    expect(exitCode, endingWithReasons(stdout)).toBe(metOnlyKnownBugs(run.json()) ? 1 : 0);
+    expect(stdout).not.toContain('not as before');
     expect(found).toMatchObject({ lost: [], foreign: [] });
     expect(found.acknowledged).toBeGreaterThan(100);
     for (const host of hosts.names)
