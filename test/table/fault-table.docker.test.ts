@@ -15,7 +15,7 @@ import { knownRefusals } from './refusals.ts';
 /**
  * Number of clusters that share the work, with one fault at a time on each. Remote hosts are slow.
  */
-const clusters = { local: 3, remote: 1 };
+const clusters = { local: 2, remote: 1 };
 /** For all cells. `drill clean` starts a new cluster for each one. */
 const timeouts = { local: 3_600_000, remote: 36_000_000 };
 const engine = await connectEngine({ env: process.env });
