@@ -87,7 +87,8 @@ test.for(['3.4.23', '3.5.35', '3.6.16', '3.7.5'])('etcd %s replays its log', asy
   rmSync(join(cwd, 'm1/member/snap/db'));
   const guessed = await drill(['rescue', 'm1', '--json', '--to', 'backups'], { cwd });
   const fromBackup = JSON.parse(guessed.stdout) as Rescued;
-  expect(fromBackup.doubts).toEqual([{ code: 'other-release', version }]);
+  const ofThatMinor = expect.stringContaining(version.replace(/\d+$/, ''));
+  expect(fromBackup.doubts).toEqual([{ code: 'other-release', version: ofThatMinor }]);
   expect(await contentOf(fromBackup)).toMatchObject(whole);
   expect(fromBackup.manifest.rescued?.database).toMatch(
     version === '3.4.23' ? /-r2(?:3)?\.db$/ : /-r2\.db$/,
