@@ -133,7 +133,8 @@ test('cpu-burn is no longer active once a restart has moved etcd to a new contai
 
 test('memory-limit makes the kernel kill etcd, and the revert restores the limit and the member', async () => {
   const { proof, healed } = await injectAndHeal(memoryLimit(m1), async () => {
-    expect(await docker(['inspect', '-f', '{{.State.OOMKilled}}', m1.etcdContainer])).toBe('true');
+    // Not `OOMKilled`, because a busy Docker Engine sometimes loses that event.
+    expect(await docker(['inspect', '-f', '{{.State.ExitCode}}', m1.etcdContainer])).toBe('137');
   });
   expect(proof).toEqual(['the kernel killed m1: out of memory (exit code 137)']);
   expect(healed.at(-1)).toMatch(/^the memory limit of m1 is \w+, as before$/);
