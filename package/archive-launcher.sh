@@ -19,5 +19,6 @@ fi
 # What a printed command begins with, so that it can be pasted here.
 DRILL_COMMAND=$(printf %q "$0")
 [[ $0 == */* || ! -e $0 ]] || DRILL_COMMAND=./$DRILL_COMMAND
+[[ $(command -v "${0##*/}") != "$0" ]] || DRILL_COMMAND=$(printf %q "${0##*/}")
 export DRILL_COMMAND
 exec "$node" "$root/dist/cli/main.js" "$@"

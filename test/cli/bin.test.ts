@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, symlinkSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { expect, test } from 'vitest';
 import { temporaryFolder, written } from '../fixtures/snapshots.ts';
 
@@ -19,4 +19,17 @@ test('the package begins printed commands in a way that starts it again', () => 
   written(folder.path, 'the DNS tool of ldns', 'drill');
   expect(start({ PATH: `${cli}:${folder.path}` })).toBe('drill');
   expect(start({ PATH: `${folder.path}:${cli}` })).toMatch(/bin\.js$/);
+});
+
+test('a link to the launcher of a clone is printed without its folder, if PATH has that', () => {
+  using folder = temporaryFolder();
+  const link = join(folder.path, 'etcd-drill');
+  symlinkSync(resolve('drill'), link);
+  const start = (PATH = ''): string =>
+    execFileSync(link, ['node', '-p', 'process.env.DRILL_COMMAND'], {
+      env: { ...process.env, PATH },
+      encoding: 'utf8',
+    }).trim();
+  expect(start(`${folder.path}:${process.env['PATH']}`)).toBe('etcd-drill');
+  expect(start(process.env['PATH'])).toBe(link);
 });

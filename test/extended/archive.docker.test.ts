@@ -105,6 +105,7 @@ test.each([
 test('any user can start it through a link, without Node.js', async () => {
   expect((await run('command -v node || command -v npm || command -v docker')).stdout).toBe('');
   expect(await succeed('setpriv --reuid=23456 drill --version')).toBe(drillVersion);
+  expect(await succeed('drill help backup')).toContain('Usage: drill backup');
 });
 
 test('a copied launcher and the wrong architecture are explained', async () => {
