@@ -27,7 +27,7 @@ function backup(folder: string, day: number, changes: Partial<Manifest> = {}): s
 
 test('a folder means its newest backup, without subfolders', async () => {
   using folder = temporaryFolder();
-  await expect(chooseBackup(folder.path, [], { nowMs })).rejects.toThrow('has no backup');
+  await expect(chooseBackup(folder.path, [], { nowMs })).rejects.toThrow('contains no backup');
   backup(folder.path, 10, { clusterId: 'before a restore' });
   const newest = backup(folder.path, 11, { keys: 50 });
   mkdirSync(join(folder.path, 'before-restore'));

@@ -44,7 +44,7 @@ export async function chooseBackup(
   }
   if (newest === undefined)
     throw new DrillError(
-      `${folder} has no backup of \`drill backup\`; subfolders are not searched. Name another folder, or a file.`,
+      `${folder} contains no backup that drill took. Subfolders are not searched. Name another folder, or a file.`,
     );
   const { path } = newest;
   return {
