@@ -33,15 +33,19 @@ export function missingTime(
   const wasMissed = (fromMs: number, toMs: number): boolean =>
     sawWhatAllLog(peers, clipped({ startMs: fromMs + quietMs, endMs: toMs - quietMs }, bounds));
 
+  // A restore gives a member another id, and its log goes on under that.
+  const namesakes = peers.filter(({ name }) => name === log.name);
   const beginsLate =
-    covered.startMs > expected.startMs + toleratedMs ||
-    (wasMissed(-Infinity, covered.startMs) && !changedAt(covered.startMs, 'added', log, peers));
+    !namesakes.some(({ endMs }) => endMs <= log.startMs) &&
+    (covered.startMs > expected.startMs + toleratedMs ||
+      (wasMissed(-Infinity, covered.startMs) && !changedAt(covered.startMs, 'added', log, peers)));
   const holes = holesOf(log).filter(
     (hole) =>
       lengthOf(clipped(hole, bounds)) > quietMs &&
       (lengthOf(hole) > toleratedMs || wasMissed(hole.startMs, hole.endMs)),
   );
   const endsEarly =
+    !namesakes.some(({ startMs }) => startMs >= log.endMs) &&
     (covered.endMs < expected.endMs - toleratedMs || wasMissed(covered.endMs, Infinity)) &&
     !changedAt(covered.endMs, 'removed', log, peers);
   return [

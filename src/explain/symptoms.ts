@@ -37,7 +37,8 @@ export function symptomsOf(facts: Facts): Symptom[] {
   );
   return [
     ...failovers.map(({ startMs, noticedMs, endMs, former, leader, evidence }): Symptom => {
-      const how = { isOpen: !leader, isDeposition: startMs === noticedMs };
+      const isOpen = !leader && facts.members.every((log) => log.startMs <= endMs);
+      const how = { isOpen, isDeposition: startMs === noticedMs };
       return { kind: 'no-leader', member: former, ...how, startMs, endMs, evidence };
     }),
     ...facts.ends

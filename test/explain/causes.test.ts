@@ -55,6 +55,15 @@ test('a leader that is starved of CPU logs a slow sync, but has no slow disk', a
   expect(causesIn(await explained(logs))).toEqual(['?']);
 });
 
+test('a lost quorum is still explained after a restore has given the members new ids', async () => {
+  const sinceMs = Date.parse('2027-01-10T08:00Z');
+  const explanation = await explained(recorded('restored'), { sinceMs });
+  expect(causesIn(explanation)).toEqual(['stopped etcd3', 'stopped etcd2', 'stopped etcd1']);
+  expect(explanation.incidents[0]?.headline).toMatch(/^No leader for 29\.\d s\./);
+  // Each log begins late once, and not again at the restore.
+  expect(explanation.gaps.map(({ code }) => code)).toEqual(Array(3).fill('missing-time'));
+});
+
 test('a quiet follower is not frozen because the probes of a starved leader time out', async () => {
   expect(causesIn(await explained(recorded('starved-prober')))).toEqual(['?']);
 });

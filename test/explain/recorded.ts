@@ -6,7 +6,7 @@ import { readSource } from '../../src/explain/read/read-source.ts';
 /** The lines of each file, by its name. */
 export type Files = Readonly<Record<string, readonly string[]>>;
 
-/** The logs of m1, m2 and m3 in a run of `npm run soak:explain`. Each line of the packed file begins with its member. */
+/** The logs of m1, m2 and m3 in a real run, most of them of `npm run soak:explain`. Each line of the packed file begins with its member. */
 export function recorded(name: string): Record<'m1' | 'm2' | 'm3', string[]> {
   const packed = readFileSync(new URL(`logs/${name}.log.zst`, import.meta.url));
   const lines = zstdDecompressSync(packed).toString().split('\n');

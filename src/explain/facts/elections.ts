@@ -1,6 +1,6 @@
 import type { Span } from '../../facts/span.ts';
 import type { LogEvent } from '../events.ts';
-import { electionMsOf, type Logs, type MemberLog } from '../logs.ts';
+import { electionMsOf, type Logs, type MemberLog, silenceAt } from '../logs.ts';
 import { highest } from '../span-index.ts';
 
 /** From when the cluster had no working leader until it had the next. */
@@ -118,14 +118,16 @@ function electionOf(
 const hasSteppedDown = ({ log, startMs }: Leaderless): boolean =>
   log.find('stepped-down', startMs - togetherMs, startMs + togetherMs).length > 0;
 
-/** The logs end while two or more members know no leader, or while the others are down. */
+/** The logs end, or a restore gives the members new ids, while two or more know no leader, or while the others are down. */
 function unfinished({ members }: Logs, leaderless: readonly Leaderless[]): Election[] {
   const [one, ...more] = leaderless.filter(
-    ({ ended, endMs, log }) => !ended && endMs === log.endMs,
+    ({ ended, endMs, log }) => !ended && log.find('leader', endMs).length === 0,
   );
   if (one === undefined) return [];
   const { began, startMs: noticedMs, endMs, log } = highest([one, ...more], (wait) => wait.startMs);
-  const running = members.filter((member) => member.endMs > noticedMs + togetherMs);
+  // The first lines after a restore have no id, and count for the member from before.
+  const untilMs = members.some((member) => member.startMs > endMs) ? endMs : Infinity;
+  const running = members.filter((each) => silenceAt(each, noticedMs + togetherMs).endMs < untilMs);
   const isShared = running.every((member) => [one, ...more].some((wait) => wait.log === member));
   if (!isShared || running.length === 0 || members.length < 3) return [];
   const former = began.kind === 'lost-leader' ? began.leader : undefined;
