@@ -1,8 +1,8 @@
 import { emptied } from '../etcd/hash-in-turn.ts';
 import { recoveriesOf, recoveryTimeMs } from '../facts/steps.ts';
 import type { RecordedRun } from '../record/journal/recorded-run.ts';
-import { type Rehearsal, rehearsalOf } from '../record/rehearsal.ts';
-import { bytes, count, duration, instant, quantity, amount } from '../lib/format.ts';
+import { backupText, type Rehearsal, rehearsalOf } from '../record/rehearsal.ts';
+import { bytes, count, duration, quantity, amount } from '../lib/format.ts';
 import { lacksKeys } from '../facts/lacks-keys.ts';
 import { type Assertion, defineCheck, type Findings, measurement } from './assertion.ts';
 import { isAboutUser } from './evidence/exit-reason.ts';
@@ -73,7 +73,7 @@ function manifestMatches({ manifest, manifestErrors }: Rehearsal): Findings {
   if (consequence !== undefined) return { violations: manifestErrors, consequence };
   if (manifest.lostKeys) return { violations: [`The backup ${lacksKeys(manifest.lostKeys)}`] };
   const late = manifest.survivor ? '; the last writes before it may be missing' : '';
-  const held = `Size, checksum, revision and keys match the backup of ${instant(manifest.takenAt)}${late}`;
+  const held = `Size, checksum, revision and keys match the ${backupText(manifest)}${late}`;
   return { held };
 }
 

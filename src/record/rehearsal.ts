@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { instant } from '../lib/format.ts';
 import { eventsOf, type RecordedRun } from './journal/recorded-run.ts';
 
 /** A fact about the restored cluster, or the reason why it is unknown. */
@@ -124,6 +125,10 @@ export const rehearsal = z.object({
   peakMemoryBytes: z.int().optional().describe('Of drill, up to the end of the comparison'),
 });
 export type Rehearsal = z.infer<typeof rehearsal>;
+
+/** `backup of 2026-01-14 09:30:00 UTC` */
+export const backupText = ({ isRescued, takenAt }: NonNullable<Rehearsal['manifest']>): string =>
+  `backup ${isRescued ? 'rescued at' : 'of'} ${instant(takenAt)}`;
 
 /** Name of the observations that a rehearsal records, each with further properties. */
 export const rehearsalObservation = 'rehearsal';

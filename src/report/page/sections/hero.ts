@@ -1,6 +1,6 @@
 import { basename } from 'node:path';
 import { amount, instant, quantity } from '../../../lib/format.ts';
-import type { Rehearsal } from '../../../record/rehearsal.ts';
+import { backupText, type Rehearsal } from '../../../record/rehearsal.ts';
 import type { ReportModel } from '../../model.ts';
 import type { KeyFigure } from '../../model/key-figures.ts';
 import { furtherReasons } from '../../model/outcome.ts';
@@ -22,10 +22,8 @@ export function hero(model: ReportModel): Safe {
   );
 }
 
-function backupName({ manifest, snapshot }: Rehearsal): string {
-  if (manifest === null) return basename(snapshot.path);
-  return `backup ${manifest.isRescued ? 'rescued at' : 'of'} ${instant(manifest.takenAt)}`;
-}
+const backupName = ({ manifest, snapshot }: Rehearsal): string =>
+  manifest === null ? basename(snapshot.path) : backupText(manifest);
 
 /** The result and its reasons. `facts` join the line above them, and `rest` follows. */
 export function verdictHeader(model: ReportModel, facts: readonly string[], rest: Safe): Safe {
