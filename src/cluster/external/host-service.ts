@@ -54,8 +54,8 @@ export const stoppedWith = ({ boundUnits = [], pid = 0 }: HostEtcd): string =>
 done`;
 
 /**
- * A kubelet that uses the API server of its own host tries to delete the mirror pod there, and looks at no manifest while
- * such a request hangs. That can go on until it restarts the API server, after about two minutes.
+ * If the kubelet talks to the local API server, its requests to delete the mirror pod hang while etcd is down, and it
+ * ignores new manifests meanwhile. That can go on until it restarts the API server, after about two minutes.
  */
 const kubeletWithinMs = 240_000;
 
