@@ -1,8 +1,9 @@
 import type { Observed } from '../record/journal/recorded-run.ts';
-import { queryBy, queryRange } from './prometheus.ts';
+import { queryRange } from './prometheus.ts';
 import { metricOf, selectorsOf } from './promql.ts';
 import { promSeconds } from './read-rules.ts';
 import { narrowed } from './recording-rule.ts';
+import { scrapedMembers } from './scraped-members.ts';
 import { everySeconds } from './setups.ts';
 import { metricsOf, testsThatMove } from './tests.ts';
 import { withSelectors } from './with-selectors.ts';
@@ -47,7 +48,7 @@ export async function firingFillings(
   // A forecast needs growth, and a long average needs time.
   const warns = async (database: Database): Promise<boolean> =>
     (await fires(database)) || fires({ ...database, hourly: 0.1 });
-  const members = [...(await queryBy('instance', prometheus, 'last_over_time(up[7d])')).keys()];
+  const members = await scrapedMembers(prometheus);
   const withEachAlone = async (database: Database, ask: typeof fires): Promise<boolean> =>
     (await Promise.all(members.map((only) => ask({ ...database, only })))).every(Boolean);
   // A limit in bytes is meant for a quota that drill does not know.

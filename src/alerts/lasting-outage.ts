@@ -1,7 +1,8 @@
 import type { Observed } from '../record/journal/recorded-run.ts';
-import { queryBy, queryRange } from './prometheus.ts';
+import { queryRange } from './prometheus.ts';
 import { groupedBy, metricOf } from './promql.ts';
 import { narrowed } from './recording-rule.ts';
+import { scrapedMembers } from './scraped-members.ts';
 import { everySeconds } from './setups.ts';
 import { type AlertTest, metricsOf } from './tests.ts';
 import { withSelectors } from './with-selectors.ts';
@@ -29,8 +30,7 @@ export async function silentOutages(
   expr: string,
   range: Parameters<typeof queryRange>[2],
 ): Promise<Outage[]> {
-  const shares = await queryBy('instance', prometheus, 'avg_over_time(up[7d])');
-  const members = [...shares].toSorted(([, a], [, b]) => a - b).map(([instance]) => instance);
+  const members = await scrapedMembers(prometheus);
   const silent: Outage[] = [];
   for (const [outage, down, gone] of outages) {
     const asked = during(expr, members.slice(0, down), members.slice(0, gone));

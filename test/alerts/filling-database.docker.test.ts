@@ -43,8 +43,10 @@ test('a real Prometheus tells at which sizes a rule fires', { tags: ['long'] }, 
     text
       .replaceAll('SIZE', 'etcd_mvcc_db_total_size_in_bytes')
       .replaceAll('QUOTA', 'etcd_server_quota_backend_bytes');
-  await using prometheus = await scrapingPrometheus((member) =>
-    named(`SIZE 20480\nQUOTA 1e8\netcd_server_is_leader ${Number(member === 'm1')}\n`),
+  const metrics = 'SIZE 20480\nQUOTA 1e8\netcd_server_has_leader 1';
+  await using prometheus = await scrapingPrometheus(
+    (member) => named(`${metrics}\netcd_server_is_leader ${Number(member === 'm1')}\n`),
+    ['backups'],
   );
   for (const [expr, expected] of Object.entries(cases)) {
     const firing = await firingFillings(prometheus.url, named(expr), prometheus.range);

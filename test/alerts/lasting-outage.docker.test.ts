@@ -58,3 +58,17 @@ test(
     }
   },
 );
+
+test('the exporter of backups does not count as a member', async () => {
+  await using prometheus = await scrapingPrometheus(
+    () => 'etcd_server_has_leader 1\n',
+    ['backups'],
+  );
+  const twoDown = 'count(up{job="etcd"} == 0) == 2';
+  expect(await silentOutages(prometheus.url, twoDown, prometheus.range)).toEqual([
+    'none',
+    'one',
+    'all',
+    'only-up',
+  ]);
+});
