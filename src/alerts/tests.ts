@@ -97,8 +97,8 @@ export const alertTests: readonly AlertTest[] = [
   fault('timers-stopped', 'steady-state', {
     timers: 'stopped',
     steps: ['timers'],
-    after: 'the last backup became 8 days old, and the last rehearsal 100',
-    during: 'the last backup was 8 days old, and the last rehearsal 100',
+    after: 'the last backup became 8 days old, and the last rehearsal 100 days',
+    during: 'the last backup was 8 days old, and the last rehearsal 100 days',
     moves: lastSuccess,
   }),
   fault('timers-missing', 'steady-state', {
