@@ -8,7 +8,6 @@ const nothingLeft = 'test/fixtures/docker/nothing-left.ts';
 const everyImage = 'test/fixtures/docker/every-image.ts';
 /** Beside another cluster, two processors may not manage the writes of the full drill, or run an idle thread at all. */
 const alone = ['test/e2e/partition.docker.test.ts', 'test/cluster/stalls.docker.test.ts'];
-const tags = [{ name: 'long', description: 'A slow test, which only `npm run test:all` runs.' }];
 
 /** A fresh process would load the sources again for each file, which takes two seconds. */
 const inSharedProcesses = { pool: 'forks', isolate: false } as const;
@@ -24,6 +23,7 @@ export default defineConfig({
     // Node loads the sources itself, as in a real run, which takes a fifth less time than through Vite.
     experimental: { viteModuleRunner: false, nodeLoader: false },
     sequence: { sequencer: SlowestFirst },
+    tags: [{ name: 'long', description: 'A slow test, which only `npm run test:all` runs.' }],
     projects: [
       {
         test: {
@@ -66,7 +66,6 @@ export default defineConfig({
           name: 'e2e',
           include: ['test/e2e/**/*.docker.test.ts'],
           exclude: alone,
-          tags,
           globalSetup: [nothingLeft],
           ...inOneQueue,
           testTimeout: 300_000,
@@ -86,7 +85,6 @@ export default defineConfig({
             'test/kubernetes/**',
             'test/table/**',
           ],
-          tags,
           globalSetup: [everyImage, nothingLeft],
           ...inOneQueue,
           testTimeout: 300_000,
