@@ -37,6 +37,7 @@ export function symptomsOf(facts: Facts): Symptom[] {
   );
   return [
     ...failovers.map(({ startMs, noticedMs, endMs, former, leader, evidence }): Symptom => {
+      // A restore also ends the time without a leader. Its members start later, with new ids.
       const isOpen = !leader && facts.members.every((log) => log.startMs <= endMs);
       const how = { isOpen, isDeposition: startMs === noticedMs };
       return { kind: 'no-leader', member: former, ...how, startMs, endMs, evidence };
